@@ -1,4 +1,4 @@
-import type { AnyNode, CheckWorld } from '@quorate/protocol-api'
+import { type AnyNode, bool, type CheckWorld, machine, union } from '@quorate/protocol-api'
 import { variantNamed } from '@quorate/protocols/catalogue'
 import { describe, expect, test } from 'vitest'
 import { replayViolation } from '../counterexample/counterexample-replay.ts'
@@ -14,6 +14,29 @@ import {
 import { certified } from '../testing/certified.ts'
 import { randomWorld } from '../testing/random-world.ts'
 import { atMostOneElected, Throws, Vote, VotesTwice } from '../testing/vote.ts'
+
+/** Each node has two states, but many nodes have many combinations of them. */
+class Toggle extends machine({
+  state: { isOn: bool },
+  message: union({}),
+  record: union({}),
+  command: union({}),
+  timers: ['toggle'],
+  parameters: {},
+}) {
+  start(): void {
+    this.host.setTimer('toggle', 1)
+  }
+
+  timeout(): void {
+    this.isOn = !this.isOn
+    this.start()
+  }
+
+  receive(): void {}
+  propose(): void {}
+  apply(): void {}
+}
 
 const voting = {
   nodeClass: Vote,
@@ -68,6 +91,13 @@ describe('the deep search', () => {
     expect(searched(voting, { steps: 2_000_000 }).isSaturated).toBe(true)
     const large = inWorld('raft', 'an election, a write, a crash')
     expect(searched(large, { steps: 10_000 }).isSaturated).toBe(false)
+  })
+
+  test('is not saturated while known transitions lead to new states for an invariant', () => {
+    const world = { nodeClass: Toggle, nodes: 16, bounds: { timeouts: 200 } }
+    const invariants = [{ property: 'true', broken: () => undefined }]
+    expect(searched(world, { steps: 60_000 }).isSaturated).toBe(true)
+    expect(searched({ ...world, invariants }, { steps: 60_000 }).isSaturated).toBe(false)
   })
 
   test('is not saturated if it was stopped early', () => {

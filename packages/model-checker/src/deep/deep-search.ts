@@ -62,7 +62,7 @@ export interface DeepSearchResult extends ExplorationResult {
   readonly isStall: boolean
   /**
    * Whether the search has nearly stopped finding anything new. In the second half of its steps, fewer than one step in
-   * a thousand found a new transition of a node, combination of node states, history or feature.
+   * a thousand found a new transition of a node, a new feature, a new history, or a new state for the invariants to check.
    */
   readonly isSaturated: boolean
 }
@@ -209,7 +209,7 @@ export class DeepSearch<N extends AnyNode> {
   /** Transitions alone would not do: an invariant or a monitor may fail in a new combination of known transitions. */
   get #discoveries(): number {
     const { properties, setup } = this.#runner
-    const ofRuns = properties.states + (setup.histories?.count ?? 0) + this.#archive.features
+    const ofRuns = properties.evaluations + (setup.histories?.count ?? 0) + this.#archive.features
     return setup.nodes.reduce((sum, node) => sum + node.runs, ofRuns)
   }
 
