@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { folderWith } from '@quorate/operating-system/testing/folder-with'
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import { expect, test } from 'vitest'
-import { prose, quorate, quorateIn } from '../testing/command.ts'
+import { prose, quorate, quorateIn, withoutProgress } from '../testing/command.ts'
 
 /** Node 0 chooses the first value that it gets, and the others ask it. The nodes in `alone` choose by themselves. */
 const protocol = (alone: number[], more = '') => `
@@ -91,7 +91,7 @@ test('--details and --html have each world, and a page is written for a pass', a
   const flags = ['--steps', '0', '--details', '--html', 'report.html']
   const { exitCode, stdout, stderr } = await quorateIn(folder, 'check', './p.mjs', ...flags)
   const page = readFileSync(join(folder, 'report.html'), 'utf8')
-  expect([exitCode, stderr]).toEqual([0, ''])
+  expect([exitCode, withoutProgress(stderr)]).toEqual([0, ''])
   for (const text of [stdout, page]) {
     expect(text).toContain('3 nodes, with up to 1 proposal at node 0')
     expect(text).toContain('Not covered by this verdict')

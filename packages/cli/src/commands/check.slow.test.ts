@@ -3,7 +3,14 @@ import { readdirSync, readFileSync, watch, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryFolder } from '@quorate/operating-system/testing/temporary-folder'
 import { describe, expect, test } from 'vitest'
-import { prose, quorate, quorateIn, quorateJson, start } from '../testing/command.ts'
+import {
+  prose,
+  quorate,
+  quorateIn,
+  quorateJson,
+  start,
+  withoutProgress,
+} from '../testing/command.ts'
 
 describe('quorate check', () => {
   test('explores the worlds of a protocol, and reports their sizes', async () => {
@@ -73,7 +80,7 @@ describe('quorate check', () => {
       'election=1',
       '--details',
     )
-    expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' })
+    expect([exitCode, withoutProgress(stderr)]).toEqual([0, ''])
     expect(stdout).toMatch(
       /^✓ held: Raft broke none of 13 checked properties, but no search tried crashes,/,
     )

@@ -94,7 +94,7 @@ describe('the deep search', () => {
   })
 
   test('is not saturated while known transitions lead to new states for an invariant', () => {
-    const world = { nodeClass: Toggle, nodes: 16, bounds: { timeouts: 200 } }
+    const world = { nodeClass: Toggle, nodes: 16, invariants: [], bounds: { timeouts: 200 } }
     const invariants = [{ property: 'true', broken: () => undefined }]
     expect(searched(world, { steps: 60_000 }).isSaturated).toBe(true)
     expect(searched({ ...world, invariants }, { steps: 60_000 }).isSaturated).toBe(false)
