@@ -9,7 +9,7 @@ import type { ExploreOptions } from '../setup/options.ts'
 import { type SearchSetup, searchSetupOf } from '../setup/search-setup.ts'
 import { makesProgress, throws } from '../states/move-lists.ts'
 import { SleepQueue } from '../states/sleep-queue.ts'
-import { allowsSleepSets, emptySleepSet, type SleepSet } from '../states/sleep-set.ts'
+import { allowsSleepSets, emptySleepSet } from '../states/sleep-set.ts'
 import type { StateGraph } from '../states/state-graph.ts'
 import { StateSpace } from '../states/state-space.ts'
 import { BitSet } from '../tables/bit-set.ts'
@@ -269,7 +269,7 @@ export class Exploration<N extends AnyNode> {
     this.#generated += 1
     if (!added) return
     this.#sleepSets.add(emptySleepSet)
-    this.#admit(next, this.#expanding, emptySleepSet)
+    this.#admit(next, this.#expanding, emptySleepSet.awakeSlots)
   }
 
   /** @internal */
@@ -340,8 +340,7 @@ export class Exploration<N extends AnyNode> {
       for (const end = this.#candidateEnds[i] as number; candidate < end; candidate += 1) {
         const next = states.enterCandidate(candidate)
         if (!states.added) continue
-        this.#sleepSets.copy(firstCandidate + candidate, next)
-        this.#admit(next, first + i, this.#sleepSets.at(next))
+        this.#admit(next, first + i, this.#sleepSets.copy(firstCandidate + candidate, next))
       }
       skipped += this.#skipped[i] as number
       if (((this.#flags[i] as number) & makesProgress) === 0) this.#checker.checkSettled(first + i)
@@ -360,7 +359,7 @@ export class Exploration<N extends AnyNode> {
     else if (!this.#space.expand(state, this)) this.#checker.checkSettled(state)
   }
 
-  #admit(state: number, parent: number, { awakeSlots }: SleepSet): void {
+  #admit(state: number, parent: number, awakeSlots: number): void {
     this.#parents.push(parent)
     if (!this.#checker.check(state, parent, awakeSlots)) this.#outside.add(state)
   }

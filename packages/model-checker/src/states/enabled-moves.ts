@@ -4,8 +4,9 @@ import { kindOf, type LocalEvent } from '../node/local-event.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import { withRoom } from '../tables/with-room.ts'
 import type { ActorStates } from '../world/actor-states.ts'
+import type { Histories } from '../world/history.ts'
 import { emptyInbox } from '../world/inboxes.ts'
-import { layoutOf } from '../world/state-layout.ts'
+import { layoutOf, type StateLayout } from '../world/state-layout.ts'
 import type { BoundedEvents } from './bounded-events.ts'
 import type { Guards } from './guards.ts'
 import { Lockstep } from './lockstep.ts'
@@ -20,12 +21,15 @@ import {
   headerWords,
   isConditional,
   isUnknown,
+  isVisible,
   type MoveLists,
   moveWords,
   rankWord,
+  stepWord,
   throws,
 } from './move-lists.ts'
 import type { SleepSet } from './sleep-set.ts'
+import { type StepTable, visibleWord } from './step-table.ts'
 
 /** The words of a selected move: its rank, its slot, and its offset in the lists. */
 export const selectedWords = 3
@@ -40,6 +44,7 @@ export class EnabledMoves<N extends AnyNode> {
   /** The flags of those moves. */
   skippedFlags = 0
   readonly #setup: SearchSetup<N>
+  readonly #steps: StepTable<N>
   readonly #lists: MoveLists<N>
   readonly #guards: Guards<N>
   readonly #ownEvents: BoundedEvents<N>
@@ -47,15 +52,17 @@ export class EnabledMoves<N extends AnyNode> {
   /** Whether some move depends on the local states of other nodes. */
   readonly #needsLocals: boolean
   readonly #locals: Int32Array
-  readonly #stateLength: number
+  readonly #layout: StateLayout
 
   constructor(
     setup: SearchSetup<N>,
+    steps: StepTable<N>,
     lists: MoveLists<N>,
     guards: Guards<N>,
     ownEvents: BoundedEvents<N>,
   ) {
     this.#setup = setup
+    this.#steps = steps
     this.#lists = lists
     this.#guards = guards
     this.#ownEvents = ownEvents
@@ -65,7 +72,7 @@ export class EnabledMoves<N extends AnyNode> {
       setup.lossWithSender?.isExplored === true ||
       setup.nodes.some((_, slot) => ownEvents.restrictsCrashOf(slot))
     this.#locals = new Int32Array(setup.nodes.length)
-    this.#stateLength = layoutOf(setup).length
+    this.#layout = layoutOf(setup)
   }
 
   /**
@@ -77,6 +84,7 @@ export class EnabledMoves<N extends AnyNode> {
     const lists = this.#lists
     const { awakeSlots, awakeRanks } = sleepSet
     const awakeFlags = sleepSet.awakeFlags | isConditional | isUnknown | throws
+    const doubtfulFlags = sleepSet.outcome < 0 ? 0 : isVisible
     let skipped = 0
     let skippedFlags = 0
     this.end = 0
@@ -85,7 +93,8 @@ export class EnabledMoves<N extends AnyNode> {
       const { words } = lists
       const ranks = awakeRanks | -((awakeSlots >> slot) & 1)
       const allFlags = words[list + allFlagsWord] as number
-      const awake = (ranks & (words[list + allRanksWord] as number)) | (allFlags & awakeFlags)
+      const awake =
+        (ranks & (words[list + allRanksWord] as number)) | (allFlags & (awakeFlags | doubtfulFlags))
       if ((awake | (allFlags >> guardShift)) === 0) {
         skipped += words[list + countWord] as number
         skippedFlags |= allFlags
@@ -97,7 +106,10 @@ export class EnabledMoves<N extends AnyNode> {
         const guard = flags >> guardShift
         if (guard > 0 && !this.#guards.holds(guard, vector)) continue
         const rank = words[move + rankWord] as number
-        if ((((ranks >> rank) & 1) | (flags & awakeFlags)) === 0) {
+        const isAsleep =
+          (((ranks >> rank) & 1) | (flags & awakeFlags)) === 0 &&
+          ((flags & doubtfulFlags) === 0 || this.#commutesInHistory(move, vector, sleepSet))
+        if (isAsleep) {
           skipped += 1
           skippedFlags |= flags
         } else if ((flags & isConditional) === 0 || this.#isAllowed(slot, move)) {
@@ -115,6 +127,17 @@ export class EnabledMoves<N extends AnyNode> {
     let ranks = 0
     for (let at = offset; at < end; at += selectedWords) ranks |= 1 << (selected[at] as number)
     return ranks
+  }
+
+  /** Whether a visible move and the visible move before it are known to give the same history in either order. */
+  #commutesInHistory(move: number, vector: Int32Array, last: SleepSet): boolean {
+    const histories = this.#setup.histories as Histories<unknown>
+    const step = this.#lists.words[move + stepWord] as number
+    const outcome = this.#steps.words[step + visibleWord] as number
+    const after = histories.known(vector[this.#layout.historyWord] as number, outcome)
+    return (
+      after >= 0 && after === histories.known(histories.known(last.history, outcome), last.outcome)
+    )
   }
 
   /** An insertion sort, since few moves are selected. Moves of equal rank keep their order. */
@@ -140,7 +163,7 @@ export class EnabledMoves<N extends AnyNode> {
       const states = actors[slot] as ActorStates
       const local = states.localOf(vector[slot] as number)
       this.#locals[slot] = local
-      vector[this.#stateLength + slot] = (nodes[slot] as ExploredNode<N>).isUp(local) ? 1 : 0
+      vector[this.#layout.length + slot] = (nodes[slot] as ExploredNode<N>).isUp(local) ? 1 : 0
       isQuiet &&= states.inboxOf(vector[slot] as number) === emptyInbox
     }
     this.#lockstep?.selectState(this.#locals, isQuiet)

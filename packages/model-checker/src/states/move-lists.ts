@@ -111,7 +111,7 @@ export class MoveLists<N extends AnyNode> {
   /** Like `resolve`, for a client's request. What a client may send depends on the history, so no list has it. */
   ofRequest(slot: number, local: number, event: LocalEvent): number {
     const step = this.#steps.find(slot, local, event)
-    return this.#scratchList(step, requestRank, isVisible, event)
+    return this.#scratchList(step, requestRank, 0, event)
   }
 
   /** The next list overwrites this one. */
@@ -234,7 +234,7 @@ export class MoveLists<N extends AnyNode> {
     let outcome = step + 1
     for (let left = words[step] as number; left > 0; left -= 1) {
       const progress = rank < firstInternalRank || kindOf(event) === 'sync' ? makesProgress : 0
-      const visible = words[outcome + visibleWord] === 1 ? isVisible : 0
+      const visible = (words[outcome + visibleWord] as number) >= 0 ? isVisible : 0
       const own = words[outcome + nextWord] === threw ? throws : progress | visible
       this.#add(rank, flags | own, outcome, event)
       outcome = this.#steps.after(outcome)

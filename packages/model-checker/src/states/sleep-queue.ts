@@ -1,7 +1,7 @@
 import { withRoom } from '../tables/with-room.ts'
 import { emptySleepSet, type SleepSet } from './sleep-set.ts'
 
-const sleepSetWords = 3
+const sleepSetWords = 5
 
 /**
  * The sleep sets of a breadth-first search: a queue with one for each state that waits to be expanded, followed by one
@@ -27,6 +27,8 @@ export class SleepQueue {
     words[at] = sleepSet.awakeRanks | laterRanks
     words[at + 1] = sleepSet.awakeSlots
     words[at + 2] = sleepSet.awakeFlags
+    words[at + 3] = sleepSet.outcome
+    words[at + 4] = sleepSet.history
     this.length += 1
   }
 
@@ -38,14 +40,18 @@ export class SleepQueue {
     current.awakeRanks = words[at] as number
     current.awakeSlots = words[at + 1] as number
     current.awakeFlags = words[at + 2] as number
+    current.outcome = words[at + 3] as number
+    current.history = words[at + 4] as number
     return current
   }
 
-  copy(from: number, to: number): void {
+  /** Returns the awake slots of the sleep set. */
+  copy(from: number, to: number): number {
     const source = (from - this.#first) * sleepSetWords
     const target = (to - this.#first) * sleepSetWords
     const words = this.#words
     for (let i = 0; i < sleepSetWords; i += 1) words[target + i] = words[source + i] as number
+    return words[target + 1] as number
   }
 
   /** The sleep sets before this index are no longer needed. */

@@ -7,7 +7,7 @@ import type { SearchSetup } from '../setup/search-setup.ts'
  * still count as transitions.
  *
  * Suppose that state s was first reached from p by move a. Let b be a move in s of another slot, which concerns no
- * message that a has sent, and let at most one of a and b be visible. Then b was possible in p, and a is still possible
+ * message that a has sent, and let both orders of a and b give the same history. Then b was possible in p, and a is still possible
  * after it: both fit into any bound that they share. The two commute, so b leads from s to the state that a leads to
  * after b.
  *
@@ -27,10 +27,20 @@ export interface SleepSet {
   awakeRanks: number
   /** Moves with one of these flags are taken. */
   awakeFlags: number
+  /** The number of the outcome of a; −1 if a is not visible. */
+  outcome: number
+  /** The history in p. */
+  history: number
 }
 
 /** Skips nothing. */
-export const emptySleepSet: Readonly<SleepSet> = { awakeSlots: -1, awakeRanks: 0, awakeFlags: 0 }
+export const emptySleepSet: Readonly<SleepSet> = {
+  awakeSlots: -1,
+  awakeRanks: 0,
+  awakeFlags: 0,
+  outcome: -1,
+  history: 0,
+}
 
 /** The number of bits in `awakeSlots`. */
 export const maxSlots = 32

@@ -79,7 +79,7 @@ export class StateSpace<N extends AnyNode> {
     const ownEvents = new BoundedEvents(setup)
     this.#steps = new StepTable(setup)
     this.#lists = new MoveLists(setup, this.#steps, guards, ownEvents)
-    this.#enabled = new EnabledMoves(setup, this.#lists, guards, ownEvents)
+    this.#enabled = new EnabledMoves(setup, this.#steps, this.#lists, guards, ownEvents)
     this.#successors = new Successors(setup, states.vectors, this.#steps, this.#lists, guards)
     this.#vector = new Int32Array(this.#layout.length + setup.nodes.length)
   }
@@ -155,8 +155,8 @@ export class StateSpace<N extends AnyNode> {
 
   /** For a depth-first search: the sleep set of the state being reported to the visitor. */
   sleepSetBySlot(): SleepSet {
-    const { awakeSlots, awakeRanks, awakeFlags } = this.#successors.sleepSet
-    return { awakeSlots: awakeSlots | (-1 << this.#slot), awakeRanks, awakeFlags }
+    const { sleepSet } = this.#successors
+    return { ...sleepSet, awakeSlots: sleepSet.awakeSlots | (-1 << this.#slot) }
   }
 
   /** The transition being reported to the visitor. */

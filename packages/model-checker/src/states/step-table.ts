@@ -23,7 +23,7 @@ export const envelopesWord = 4
  * the number of its outcomes that are transitions, followed for each of them by:
  * - its index in `outcomes`
  * - the node's next local state, or `threw`
- * - 1 if it is visible (may change a history), else 0
+ * - its `number` if it is visible (may change a history), else −1
  * - the number of envelopes sent, and then for each the slot that receives it and its id
  */
 export class StepTable<N extends AnyNode> {
@@ -74,7 +74,9 @@ export class StepTable<N extends AnyNode> {
       const isComplete = outcome.thrown === undefined
       this.#write(this.outcomes.push(outcome) - 1)
       this.#write(isComplete ? outcome.next : threw)
-      this.#write(isComplete && histories?.leavesTrace(node.self, envelope, outcome) ? 1 : 0)
+      this.#write(
+        isComplete && histories?.leavesTrace(node.self, envelope, outcome) ? outcome.number : -1,
+      )
       this.#write(outcome.sent.length)
       for (const sent of outcome.sent) {
         this.#write(this.#recipients.of(sent))

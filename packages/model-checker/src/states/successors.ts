@@ -24,10 +24,18 @@ import {
   losesWithSender,
   type MoveLists,
   rankWord,
+  requestRank,
   stepWord,
 } from './move-lists.ts'
 import { emptySleepSet, maxSlots, type SleepSet } from './sleep-set.ts'
-import { envelopesWord, nextWord, outcomeWord, type StepTable, sentWord } from './step-table.ts'
+import {
+  envelopesWord,
+  nextWord,
+  outcomeWord,
+  type StepTable,
+  sentWord,
+  visibleWord,
+} from './step-table.ts'
 
 /** Builds the state after a move: a packed copy of the state before it, in which a few elements are replaced. */
 export class Successors<N extends AnyNode> {
@@ -83,17 +91,20 @@ export class Successors<N extends AnyNode> {
     const isSending = step >= 0 && (this.#steps.words[step + sentWord] as number) > 0
     const awakeRanks = isSending ? this.#send(step) : 0
     let awakeSlots = 1 << slot
+    const { sleepSet } = this
+    sleepSet.outcome = -1
     if (flags & isVisible) this.#recordInHistory(vector, slot, move)
     if (flags >> guardShift > 0) awakeSlots |= this.#useGuard(vector, move)
     const { globalClock, symmetry } = this.#setup
     if (globalClock && step >= 0) this.#advanceClocks(globalClock, vector, slot)
     if (symmetry) this.#replaceByRepresentative()
-    const { sleepSet } = this
     sleepSet.awakeRanks = awakeRanks
     sleepSet.awakeSlots = flags & isConditional ? -1 : awakeSlots | this.#alwaysAwakeSlots
     // After a crash, the messages that the node has sent may be lost.
     const enabledFlags = flags & crashes ? losesWithSender : 0
-    sleepSet.awakeFlags = (flags & isVisible) | enabledFlags | this.#alwaysAwakeFlags
+    // A visible move may change what a client is allowed to send.
+    const isRequest = words[move + rankWord] === requestRank
+    sleepSet.awakeFlags = enabledFlags | (isRequest ? isVisible : 0) | this.#alwaysAwakeFlags
   }
 
   /** The actor state after a move, before any message that the node sends to itself. */
@@ -134,17 +145,21 @@ export class Successors<N extends AnyNode> {
   }
 
   #recordInHistory(vector: Int32Array, slot: number, move: number): void {
-    const { histories, nodes } = this.#setup
+    const histories = this.#setup.histories as Histories<unknown>
     const { words } = this.#lists
     const { words: steps, outcomes } = this.#steps
-    const outcome = outcomes[steps[(words[move + stepWord] as number) + outcomeWord] as number]
-    const isDelivery = (words[move + rankWord] as number) < firstInternalRank
-    const after = (histories as Histories<unknown>).after(
-      vector[this.#historyWord] as number,
-      (nodes[slot] as ExploredNode<N>).self,
-      isDelivery ? argumentOf(words[move + eventWord] as LocalEvent) : -1,
-      outcome as StepOutcome,
-    )
+    const step = words[move + stepWord] as number
+    const before = vector[this.#historyWord] as number
+    this.sleepSet.outcome = steps[step + visibleWord] as number
+    this.sleepSet.history = before
+    let after = histories.known(before, this.sleepSet.outcome)
+    if (after < 0) {
+      const { self } = this.#setup.nodes[slot] as ExploredNode<N>
+      const isDelivery = (words[move + rankWord] as number) < firstInternalRank
+      const envelope = isDelivery ? argumentOf(words[move + eventWord] as LocalEvent) : -1
+      const outcome = outcomes[steps[step + outcomeWord] as number] as StepOutcome
+      after = histories.after(before, self, envelope, outcome)
+    }
     this.#vectors.setLast(this.#historyWord, after)
   }
 

@@ -147,7 +147,7 @@ export class PackedVectors {
     const { width, locations } = packingOf(
       Array.from(vector, (bits, i) => bits | (next[i] as number)),
     )
-    const words = wordsFor(this.length, width)
+    const words = width === widthBefore ? before : wordsFor(this.length, width)
     for (let index = 0; index < this.length; index += 1) {
       unpack(before, index * widthBefore, locationsBefore, vector)
       pack(vector, locations, words, index * width, width)

@@ -216,13 +216,18 @@ export class Histories<H> {
    */
   after(history: number, node: NodeId, envelope: number, outcome: StepOutcome): number {
     if (!this.leavesTrace(node, envelope, outcome)) return history
-    const known = this.#transitions.get(history, outcome.number)
+    const known = this.known(history, outcome.number)
     if (known >= 0) return known
     const observation = this.#observation(node, envelope, outcome)
     const next = this.#table.intern(this.#variable.after(this.at(history), observation))
     this.#transitions.add(history, outcome.number, next)
     this.onNewTransition?.(history, outcome, next)
     return next
+  }
+
+  /** The id of the history after the visible outcome with this number; −1 if it has not been computed. */
+  known(history: number, outcome: number): number {
+    return this.#transitions.get(history, outcome)
   }
 
   /** Whether a step may change any history. */
