@@ -13,8 +13,7 @@ import type { SearchSetup } from '../setup/search-setup.ts'
 import { BoundedEvents } from '../states/bounded-events.ts'
 import { isTransition } from '../states/is-transition.ts'
 import { Recipients } from '../states/recipients.ts'
-import { inFlightIn } from '../states/state-vector.ts'
-import type { ActorStates } from '../world/actor-states.ts'
+import type { StateSpace } from '../states/state-space.ts'
 import type { Budget } from '../world/bounds.ts'
 import { layoutOf, type StateLayout } from '../world/state-layout.ts'
 
@@ -55,8 +54,10 @@ export class FutureInterference<N extends AnyNode> {
   readonly #recipients: Recipients
 
   // The state being analysed.
-  #vector: Int32Array = new Int32Array(0)
-  #inFlight: readonly number[] = []
+  readonly #vector: Int32Array
+  /** By slot. */
+  readonly #localsNow: number[] = []
+  readonly #inboxes: Int32Array[] = []
 
   // By slot: the local states that the node could reach, and the events that could happen to it.
   #question = 0
@@ -77,6 +78,7 @@ export class FutureInterference<N extends AnyNode> {
     this.#setup = setup
     this.#nodes = setup.nodes
     this.#layout = layoutOf(setup)
+    this.#vector = new Int32Array(this.#layout.length)
     this.#bounded = new BoundedEvents(setup)
     this.#recipients = new Recipients(setup)
     this.#locals = setup.nodes.map(() => [])
@@ -86,9 +88,12 @@ export class FutureInterference<N extends AnyNode> {
     this.#eventsDone = setup.nodes.map(() => 0)
   }
 
-  selectState(vector: Int32Array): void {
-    this.#vector = vector
-    this.#inFlight = inFlightIn(this.#setup, vector)
+  selectState({ states }: StateSpace<N>, state: number): void {
+    states.vectors.read(state, this.#vector)
+    for (const [slot, actors] of this.#setup.actors.entries()) {
+      this.#localsNow[slot] = actors.localOf(this.#vector[slot] as number)
+      this.#inboxes[slot] = actors.envelopesOf(this.#vector[slot] as number)
+    }
   }
 
   /** Counts the enabled transitions of the node in `slot`, and adds their resources to `demands`. */
@@ -218,7 +223,7 @@ export class FutureInterference<N extends AnyNode> {
 
   /** Whether a message would be a new event for the excluded node. */
   #isNewMessage(envelope: number): boolean {
-    if (this.#inFlight.includes(envelope)) return false
+    if (this.#inboxes[this.#left]?.includes(envelope)) return false
     if (this.#setup.ignored === 'consumed' || this.#isDisturbed()) return true
     const node = this.#setup.nodes[this.#left] as ExploredNode<N>
     const local = this.#localOf(this.#left)
@@ -281,14 +286,14 @@ export class FutureInterference<N extends AnyNode> {
   }
 
   #localOf(slot: number): number {
-    return (this.#setup.actors[slot] as ActorStates).localOf(this.#vector[slot] as number)
+    return this.#localsNow[slot] as number
   }
 
   #eachInFlight(visit: (envelope: number, recipient: number) => void): void {
-    let previous = absent
-    for (const envelope of this.#inFlight) {
-      if (envelope !== previous) visit(envelope, this.#recipients.of(envelope))
-      previous = envelope
+    for (let slot = 0; slot < this.#inboxes.length; slot += 1) {
+      const inbox = this.#inboxes[slot] as Int32Array
+      for (let i = 0; i < inbox.length; i += 1)
+        if (i === 0 || inbox[i] !== inbox[i - 1]) visit(inbox[i] as number, slot)
     }
   }
 

@@ -76,7 +76,7 @@ export class PartialOrder<N extends AnyNode> {
 
   /** Whether the events of the node in `slot` are still a persistent set in this state, given all known steps. */
   isStillPersistent(space: StateSpace<N>, state: number, slot: number): boolean {
-    this.#future.selectState(space.vector(state))
+    this.#future.selectState(space, state)
     const demands = noDemands()
     this.#future.transitionsAt(slot, demands)
     return this.isPersistent(slot, demands)
@@ -84,7 +84,7 @@ export class PartialOrder<N extends AnyNode> {
 
   /** The slot of the node with the smallest persistent set in this state, or undefined if no node has one. */
   choose(space: StateSpace<N>, state: number): number | undefined {
-    this.#future.selectState(space.vector(state))
+    this.#future.selectState(space, state)
     const candidates: { readonly slot: number; readonly count: number; demands: Demands }[] = []
     for (let slot = 0; slot < this.#slotCount; slot += 1) {
       const demands = noDemands()

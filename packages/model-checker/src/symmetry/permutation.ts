@@ -11,6 +11,7 @@ import {
   propose,
 } from '../node/local-event.ts'
 import type { ExploredCommand, SharedWorld } from '../node/shared-world.ts'
+import { PairTable } from '../tables/pair-table.ts'
 import type { ActorStates } from '../world/actor-states.ts'
 import type { ByzantineNodes } from '../world/byzantine-nodes.ts'
 import type { Histories } from '../world/history.ts'
@@ -47,7 +48,7 @@ export class Permutation<N extends AnyNode> {
   readonly commands: readonly number[]
   readonly #parts: SymmetricWorld<N>
   readonly #locals: (number | undefined)[][]
-  readonly #actors: (number | undefined)[][]
+  readonly #actors = new PairTable()
   readonly #envelopes: (number | undefined)[] = []
   readonly #histories: (number | undefined)[] = []
 
@@ -63,7 +64,6 @@ export class Permutation<N extends AnyNode> {
     this.sources = slots.map((_, image) => slots.indexOf(image))
     this.commands = commands
     this.#locals = slots.map(() => [])
-    this.#actors = slots.map(() => [])
   }
 
   /** The image of the state `local` of the node in `slot`, as an id in the table of the node in `slots[slot]`. */
@@ -81,19 +81,17 @@ export class Permutation<N extends AnyNode> {
 
   /** The same for an actor state. */
   actor(slot: number, actor: number): number {
-    const known = this.#actors[slot] as (number | undefined)[]
-    let image = known[actor]
-    if (image === undefined) {
-      const { actors, inboxes, world } = this.#parts
-      const states = actors[slot] as ActorStates
-      const envelopes = Array.from(states.envelopesOf(actor), (one) => this.envelope(one))
-      image = (actors[this.slots[slot] as number] as ActorStates).intern(
-        this.local(slot, states.localOf(actor)),
-        inboxes.intern(world.links.sort(envelopes)),
-      )
-      known[actor] = image
-    }
-    return image
+    const known = this.#actors.get(slot, actor)
+    if (known >= 0) return known
+    const { actors, inboxes, world } = this.#parts
+    const states = actors[slot] as ActorStates
+    const envelopes: number[] = []
+    for (const envelope of states.envelopesOf(actor)) envelopes.push(this.envelope(envelope))
+    const image = (actors[this.slots[slot] as number] as ActorStates).intern(
+      this.local(slot, states.localOf(actor)),
+      inboxes.intern(world.links.sort(envelopes)),
+    )
+    return this.#actors.add(slot, actor, image)
   }
 
   envelope(envelope: number): number {
@@ -128,6 +126,12 @@ export class Permutation<N extends AnyNode> {
   /** The image of the state with this vector. */
   imageOf(vector: Int32Array): Int32Array {
     return vector.map((_, word) => this.wordOfImage(vector, word))
+  }
+
+  /** The local state in a slot of the image of a state with these local states. */
+  localOfImage(locals: Int32Array, slot: number): number {
+    const source = this.sources[slot] as number
+    return this.local(source, locals[source] as number)
   }
 
   wordOfImage(vector: Int32Array, word: number): number {

@@ -1,6 +1,7 @@
 import type { NodeId } from '@quorate/protocol-api/contract/identity'
 import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import type { Renaming } from '@quorate/protocol-api/contract/schema/rename'
+import type { ActorStates } from '../world/actor-states.ts'
 import { UnsoundReduction } from '../world/unsound-reduction.ts'
 import { Permutation, type PermutationGroup, type SymmetricWorld } from './permutation.ts'
 import { renamingsOf } from './renamings.ts'
@@ -19,7 +20,7 @@ const maxPermutations = 720
 
 /**
  * Symmetry reduction. The group consists of the node permutations that fix the roles, the world's commands,
- * its twins and its initial state. The images of a state under the group are its orbit, and the one with the least vector is
+ * its twins and its initial state. The images of a state under the group are its orbit, and the least one is
  * the orbit's representative. The representative never changes, because the ids in a vector are never
  * reassigned.
  *
@@ -32,7 +33,10 @@ export class Symmetry<N extends AnyNode> implements PermutationGroup<N> {
   readonly #check: SymmetryCheck<N>
   /** Why the nodes turned out not to be interchangeable. If this is set, no result is valid. */
   #refusal: UnsoundReduction | undefined = undefined
-  readonly #original: Int32Array
+  readonly #actors: readonly ActorStates[]
+  /** The local states of the state being replaced, and its least image. */
+  readonly #locals: Int32Array
+  readonly #image: Int32Array
 
   /** @throws RangeError for nodes that do not exist, or too many */
   constructor(parts: SymmetricWorld<N>, option: Exclude<SymmetryOption, 'none'>) {
@@ -46,7 +50,9 @@ export class Symmetry<N extends AnyNode> implements PermutationGroup<N> {
         'symmetry: cannot be combined with Byzantine nodes that receive at once',
       )
     }
-    this.#original = new Int32Array(parts.layout.length)
+    this.#actors = parts.actors
+    this.#locals = new Int32Array(parts.actors.length)
+    this.#image = new Int32Array(parts.layout.length)
     const found: Permutation<N>[] = []
     for (const renaming of renamingsOf(nodes, count, roles)) {
       const slots = parts.twins.renamedSlots(renaming)
@@ -81,21 +87,39 @@ export class Symmetry<N extends AnyNode> implements PermutationGroup<N> {
   /** Replaces a state by the representative of its orbit. Returns whether that changed it. */
   canonise(vector: Int32Array): boolean {
     if (this.#refusal) throw this.#refusal
-    const original = this.#original
-    original.set(vector)
-    let isChanged = false
+    const locals = this.#locals
+    for (let slot = 0; slot < locals.length; slot += 1)
+      locals[slot] = (this.#actors[slot] as ActorStates).localOf(vector[slot] as number)
+    let least: Permutation<N> | undefined
     for (let i = 0; i < this.permutations.length; i += 1) {
       const permutation = this.permutations[i] as Permutation<N>
-      // The first few words nearly always show that an image is not less.
-      let word = 0
-      while (word < vector.length && permutation.wordOfImage(original, word) === vector[word])
-        word += 1
-      if (word === vector.length) continue
-      if (permutation.wordOfImage(original, word) > (vector[word] as number)) continue
-      for (; word < vector.length; word += 1) vector[word] = permutation.wordOfImage(original, word)
-      isChanged = true
+      if (this.#isLess(permutation, least, vector)) least = permutation
     }
-    return isChanged
+    if (!least) return false
+    const image = this.#image
+    for (let word = 0; word < vector.length; word += 1)
+      image[word] = least.wordOfImage(vector, word)
+    vector.set(image)
+    return true
+  }
+
+  /**
+   * Compares two images of a state. Their local states come first, because those nearly always decide, and the images
+   * of the inboxes are then not needed.
+   * @param other undefined for the identity
+   */
+  #isLess(one: Permutation<N>, other: Permutation<N> | undefined, vector: Int32Array): boolean {
+    const locals = this.#locals
+    let order = 0
+    for (let slot = 0; order === 0 && slot < locals.length; slot += 1) {
+      const least = other ? other.localOfImage(locals, slot) : (locals[slot] as number)
+      order = one.localOfImage(locals, slot) - least
+    }
+    for (let word = 0; order === 0 && word < vector.length; word += 1) {
+      const least = other ? other.wordOfImage(vector, word) : (vector[word] as number)
+      order = one.wordOfImage(vector, word) - least
+    }
+    return order < 0
   }
 }
 
