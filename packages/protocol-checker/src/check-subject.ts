@@ -178,7 +178,7 @@ const isSameWorld = (left: object, right: object | undefined) =>
 /** A further world for the subject's protocol. Undefined if the protocol refuses it, such as for its size. */
 export function derivedWorld({ deep }: CheckSubject, given: CheckWorld): CheckedWorld | undefined {
   if (!deep) return undefined
-  const { protocol, node } = deep.inputs
+  const { protocol, node, liveness } = deep.inputs
   if (refusesSize(protocol, given)) return undefined
   const world = withWorldDefaults(protocol, given)
   try {
@@ -190,7 +190,7 @@ export function derivedWorld({ deep }: CheckSubject, given: CheckWorld): Checked
       data: world,
       options,
       capped: true,
-      ...goalOf(protocol, world, options, false),
+      ...goalOf(protocol, world, options, liveness && world.liveness !== false),
     }
   } catch (error) {
     if (error instanceof RangeError) return undefined

@@ -22,28 +22,33 @@ export function expectedWork(levels: WorkByDepth, smaller: readonly WorkByDepth[
 
 /** The levels of a search grow ever more slowly, and then shrink. This adds up the levels that are still to come. */
 function extrapolated(amounts: readonly number[]): number {
-  const [last = 0, second = 0, third = 0] = amounts.toReversed()
+  const [last = 0, second = 0, third = 0, fourth = 0] = amounts.toReversed()
   let [total, level] = [last, last - second]
-  if (second === third) return total
-  for (let growth = Math.log(level / (second - third)); level >= 1; total += level) {
-    growth -= declineOf(growth)
+  if (second === third || third === fourth) return total
+  let growth = Math.log(level / (second - third))
+  const lastDecline = Math.log((second - third) / (third - fourth)) - growth
+  for (; level >= 1; total += level) {
+    growth -= Math.max(lastDecline, minDeclineOf(growth))
     level *= Math.exp(growth)
   }
   return total
 }
 
 /**
- * How much the growth falls from one level to the next, where the growth is the logarithm of the ratio of two levels.
+ * The growth is the logarithm of the ratio of two levels, and this is the least that it is assumed to fall per level.
  * In searches of Paxos, Raft, QBFT and OneThirdRule it fell by about 0.08 until shortly before the largest level, and
  * faster afterwards. Higher figures make the estimate err on the low side.
  */
-function declineOf(growth: number): number {
+function minDeclineOf(growth: number): number {
   return growth > 0.3 ? Math.max(0.1, growth / 5) : 0.2
 }
 
-/** The factor by which a world exceeds a smaller one at the same depth seldom falls at greater depths. */
+/**
+ * A world exceeds a smaller one by much the same factor at every depth. A quarter is taken off, so that this estimate
+ * errs on the low side too.
+ */
 function scaled(amounts: readonly number[], ofSmaller: readonly number[]): number {
   const whole = ofSmaller.at(-1) ?? 0
   const atSameDepth = ofSmaller[amounts.length - 1] ?? whole
-  return (whole * (amounts.at(-1) ?? 0)) / Math.max(1, atSameDepth)
+  return (0.75 * whole * (amounts.at(-1) ?? 0)) / Math.max(1, atSameDepth)
 }

@@ -10,8 +10,16 @@ export interface WorkLimit {
   readonly onlyToFinish: boolean
 }
 
-/** An estimate may be too high near the end of a search, when most of the work has been spent already. */
-const estimateMargin = 1.25
+/** An estimate that reaches too far ahead is unreliable, so a search first gets this share of its allowance. */
+const shareBeforeEstimates = 0.02
+
+/**
+ * The highest estimate with which a search goes on. Early estimates are about a quarter too low. Late ones may be a little
+ * too high, and to stop then would waste most of the work.
+ */
+function maxEstimate(allowance: Work, spent: Work): Work {
+  return workOf((unit) => 0.75 * allowance[unit] + 0.6 * spent[unit])
+}
 
 /** Shares the total budget among the searches of the capped worlds. */
 export class SearchBudget {
@@ -54,9 +62,11 @@ export class SearchBudget {
   #finishTest(search: BreadthFirstSearch, allowance: Work): () => boolean {
     const finished = this.#smallerThan(search).filter(isComplete)
     const smaller = finished.map(({ workByDepth }) => workByDepth)
-    const limit = workOf((unit) => allowance[unit] * estimateMargin)
+    const firstShare = workOf((unit) => allowance[unit] * shareBeforeEstimates)
+    const isExpectedToFit = () =>
+      isLess(expectedWork(search.workByDepth, smaller), maxEstimate(allowance, search.work))
     return () =>
-      isLess(search.work, allowance) && isLess(expectedWork(search.workByDepth, smaller), limit)
+      isLess(search.work, firstShare) || (isLess(search.work, allowance) && isExpectedToFit())
   }
 
   #smallerThan(search: BreadthFirstSearch): BreadthFirstSearch[] {

@@ -32,7 +32,13 @@ export function undecidedGoal(
       liveness.flatMap((one) => (one.property === property ? { world, ...one } : [])),
     )
     if (verdicts.some(({ verdict, states }) => verdict === 'held' && states > 0)) continue
-    const open = verdicts.find(({ verdict }) => verdict === 'inconclusive')
+    // A check skips the goals of a large capped world.
+    const open =
+      verdicts.find(({ verdict }) => verdict === 'inconclusive') ??
+      searched.find(
+        ({ world, searched: { result, liveness } }) =>
+          world.capped && world.goals?.length && result.complete && liveness.length === 0,
+      )
     if (open)
       return `${goal} was not decided in the world '${open.world.name}': add --liveness, which lifts the limit on that work`
     if (verdicts.length === 0)
