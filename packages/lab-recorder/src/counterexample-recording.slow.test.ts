@@ -15,8 +15,12 @@ test.for(catalogue.filter(({ worlds }) => worlds?.length))(
     const world = protocol.worlds?.[0] as CheckWorld
     const broken = { nodes: [], message: 'far enough' }
     // An invariant that fails after some states gives a path in any world.
-    let checks = 0
-    const invariants = [{ property: 'short', broken: () => (++checks > 3 ? broken : undefined) }]
+    const seen = new Set<string>()
+    const short = (nodes: ReadonlyMap<number, object>) => {
+      const hashes = [...nodes].map(([id, node]) => [id, protocol.node.state.hash(0, { ...node })])
+      return seen.add(hashes.join()).size > 3 ? broken : undefined
+    }
+    const invariants = [{ property: 'short', broken: short }]
     const steps = explore({ ...worldOptions(protocol, world), invariants }).violation?.path ?? []
     const found = {
       protocol: protocol.name,
