@@ -9,7 +9,7 @@ import type { CheckedWorld } from './check-subject.ts'
 import { runLiveness, runSearch } from './run-search.ts'
 import type { SearchChoice } from './search-choice.ts'
 import type { Work } from './search-work.ts'
-import type { Searched } from './search-world.ts'
+import type { Searched } from './searched.ts'
 
 /** By default, a breadth-first search may use this share of the machine's memory for its states. */
 const defaultMemoryShare = 0.5

@@ -8,9 +8,9 @@ import {
 import type { CheckWorld, Protocol } from '@quorate/protocol-api'
 import { isDerived } from '@quorate/protocol-api/system-model/derived-members'
 import { type CheckedWorld, type CheckSubject, derivedWorld, hasLimit } from './check-subject.ts'
-import { LargestWorld } from './largest-world.ts'
 import { smallWork, totalBudget, type Work } from './search-work.ts'
 import type { SearchedWorld } from './search-world.ts'
+import { WorldDerivation } from './world-derivation.ts'
 import { isDecided, isProof, isViolated, mayHaveCompetition } from './world-outcomes.ts'
 import type { WorldSearches } from './world-searches.ts'
 
@@ -37,17 +37,17 @@ export class CappedSearches {
   async exploreFurther(hasRandomSearches: boolean): Promise<void> {
     const { worlds, deep } = this.#subject
     const listed = worlds.filter((world) => world.capped && !world.sampled && !hasLimit(world))
-    const largest = new LargestWorld(this.#protocol, listed, deep?.inputs.nodes)
-    const exploreLargest = async (work: Work) => {
+    const derivation = new WorldDerivation(this.#protocol, listed, deep?.inputs.nodes)
+    const exploreDerived = async (work: Work) => {
       const finish = (world: CheckWorld) => this.#finishDerived(world, work)
-      if (!this.#hasOwnCappedWorlds || !this.#hasProof) await largest.withTwoRequests(finish)
-      if (!this.#hasProof) await largest.withAnyRequests(finish)
+      if (!this.#hasOwnCappedWorlds || !this.#hasProof) await derivation.withTwoRequests(finish)
+      if (!this.#hasProof) await derivation.withAnyRequests(finish)
     }
-    await exploreLargest(smallWork)
+    await exploreDerived(smallWork)
     await this.#exploreAtAnyNode(smallWork, () => true)
     // A world that is too large for a proof may still have a short counterexample.
     for (const world of listed) if (!this.#containsUnfinished(world)) await this.#sample(world)
-    await exploreLargest(totalBudget)
+    await exploreDerived(totalBudget)
     for (const world of listed)
       if (!this.#hasProof || this.#mayProveMore(world)) await this.finish(world, totalBudget)
     await this.#exploreAtAnyNode(totalBudget, (world) => this.#mayProveMore(world))

@@ -1,3 +1,4 @@
+import { maxOf } from '@quorate/protocol-api'
 import { type Work, workOf } from './search-work.ts'
 
 /** By depth: the work that a breadth-first search had done when it had found all states up to that depth. */
@@ -16,7 +17,10 @@ export function expectedWork(levels: WorkByDepth, smaller: readonly WorkByDepth[
     if (isTooEarly) return 0
     const amountsOf = (search: WorkByDepth) => search.map((work) => work[unit])
     const amounts = amountsOf(levels)
-    return Math.max(extrapolated(amounts), ...smaller.map((one) => scaled(amounts, amountsOf(one))))
+    return maxOf(
+      smaller.map((one) => scaled(amounts, amountsOf(one))),
+      extrapolated(amounts),
+    )
   })
 }
 

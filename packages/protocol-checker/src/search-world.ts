@@ -1,5 +1,4 @@
-import type { Ended, Job } from '@quorate/jobs/job'
-import type { ExplorationResult, LivenessResult } from '@quorate/model-checker'
+import type { Job } from '@quorate/jobs/job'
 import { DeepSearch, sampleSettings } from '@quorate/model-checker/deep/deep-search'
 import { bitstate } from '@quorate/model-checker/search/bitstate'
 import { DepthFirst } from '@quorate/model-checker/search/depth-first'
@@ -11,13 +10,7 @@ import { exploreInThreads } from './depth-first-threads.ts'
 import { progressReporter, runSearch, type Search } from './run-search.ts'
 import type { SearchChoice } from './search-choice.ts'
 import { isLess, type Work } from './search-work.ts'
-
-/** The outcome of the search of one world. */
-export interface Searched extends Ended {
-  readonly result: ExplorationResult
-  /** One for each goal, up to the first that is violated. Empty if the search did not see all states. */
-  readonly liveness: readonly LivenessResult[]
-}
+import type { Searched } from './searched.ts'
 
 export interface SearchedWorld {
   readonly world: CheckedWorld

@@ -18,7 +18,7 @@ import {
 } from '@quorate/protocol-api/contract/verdict'
 import { canProve, certaintyText } from './certainty-text.ts'
 import type { CheckedWorld } from './check-subject.ts'
-import type { Searched } from './search-world.ts'
+import type { Searched } from './searched.ts'
 
 type CheckVerdict = ExplorationResult['verdict']
 

@@ -16,7 +16,7 @@ import { isProof, mayHaveCompetition } from './world-outcomes.ts'
 type Finish = (world: CheckWorld) => Promise<SearchedWorld | undefined>
 
 /** Derives worlds from the listed ones, to find the largest that a search can finish. */
-export class LargestWorld {
+export class WorldDerivation {
   readonly #protocol: Protocol
   readonly #listed: readonly CheckWorld[]
   readonly #sizes: ClusterSizes
