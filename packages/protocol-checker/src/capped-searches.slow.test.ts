@@ -56,3 +56,15 @@ test('a check that finishes no world does not advise one of them', async () => {
   expect(report.because).toContain('declare a smaller one in worlds')
   expect(report.because).not.toContain('--world')
 })
+
+test('the summary says if a crash and a timeout are proved only in separate worlds', async () => {
+  const protocol = noisyProtocol('separate', {})
+  const { subject } = await prepareCheck(protocol, {}, () => {})
+  const together = await check(protocol, { steps: 0 })
+  const claims = together.claims.map((claim) =>
+    claim.bounds.crashes ? { ...claim, bounds: { ...claim.bounds, timeouts: 0 } } : claim,
+  )
+  const gapsOf = (report: typeof together) => checkSummary(report, subject, 8).rows.join()
+  expect(gapsOf(together)).not.toContain('a crash and a timeout')
+  expect(gapsOf({ ...together, claims })).toContain('a crash and a timeout together')
+})

@@ -35,13 +35,14 @@ export async function runSearch(
   job: Job,
 ): Promise<Ended> {
   const outlook = new Outlook()
+  const earlierStates = search.progress().uniqueStates
   return job.inSlices(
     () => {
       const over = !search.advance(statesPerSlice)
       outlook.note(search.progress())
       return over
     },
-    (seconds) => `${name}: ${liveLine(search.progress(), seconds, outlook)}`,
+    (seconds) => `${name}: ${liveLine(search.progress(), seconds, outlook, earlierStates)}`,
   )
 }
 
@@ -61,8 +62,14 @@ export async function runLiveness(
   return { ...ended, result: check.result() }
 }
 
-function liveLine(now: SearchProgress, seconds: number, outlook: Outlook): string {
-  const speed = `${formatInteger(Math.round(now.uniqueStates / seconds))} per second`
+/** @param earlierStates the states of a continued search that were found before these seconds */
+function liveLine(
+  now: SearchProgress,
+  seconds: number,
+  outlook: Outlook,
+  earlierStates = 0,
+): string {
+  const speed = `${formatInteger(Math.round((now.uniqueStates - earlierStates) / seconds))} per second`
   const memory = byteCount(process.memoryUsage().rss)
   const parts = [
     `${formatInteger(now.uniqueStates)} states`,

@@ -29,9 +29,13 @@ import { layOutHelp } from '../input/help-layout.ts'
 import { addFlags, givenFlagNames, givenOptions } from '../input/table-flags.ts'
 import { foundViolation, showFound } from '../lab/found.ts'
 import { jsonText } from '../output/json-text.ts'
+import { withLoggedProgress } from '../process/logged-progress.ts'
 import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { warnOfImpureState } from '../protocol-arguments/named-protocols.ts'
 import { checkEngine } from '../sweep/engine-flags.ts'
+
+/** The check's own notice comes after 15 s, and a log then gets a line every 30 s. */
+const firstProgressSeconds = 45
 
 const help = `
 The searches also try each parameter's valuesToTry, or small values for a count
@@ -130,7 +134,11 @@ async function check(name: string | undefined, flags: CheckFlags): Promise<numbe
   const files = new CounterexampleFiles(flags)
   try {
     const { report, interrupted } = await untilInterrupted(async (job) => ({
-      report: await checkWorlds(subject, choice, job),
+      report: await checkWorlds(
+        subject,
+        choice,
+        withLoggedProgress(job, printNotice, firstProgressSeconds),
+      ),
       interrupted: job.signal.aborted,
     }))
     const found = await optionalPart('the violation was not explained', printNotice, () =>

@@ -1,10 +1,13 @@
 import { Job } from '@quorate/jobs/job'
 
-const firstLineSeconds = 2
 const secondsBetweenLines = 30
 
 /** Unless stderr is a terminal: the same job, with an occasional plain line of progress. Without it, a long search is silent in a CI log. */
-export function withLoggedProgress(job: Job, print: (line: string) => void): Job {
+export function withLoggedProgress(
+  job: Job,
+  print: (line: string) => void,
+  firstLineSeconds = 2,
+): Job {
   if (process.stderr.isTTY) return job
   let dueSeconds = firstLineSeconds
   const onProgress = (line: string) => {

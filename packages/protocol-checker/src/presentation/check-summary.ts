@@ -7,6 +7,7 @@ import { linesNeverRunText } from '@quorate/user-code/loader/lines-never-run'
 import { certaintyText } from '../certainty-text.ts'
 import { becauseInWorld, type CheckReport } from '../check-report.ts'
 import type { CheckSubject } from '../check-subject.ts'
+import type { Claim } from '../claim.ts'
 import { combinedWorlds } from '../not-covered.ts'
 import { hasCompetingRequests, requestCountOf } from '../proved-claims.ts'
 import {
@@ -134,12 +135,22 @@ function notProvedFor(report: CheckReport): string[] {
   const items = leftOut.filter((item) => !toldElsewhere.includes(item))
   return [
     ...items.slice(0, 1),
+    ...(hasSeparateProofs(report) ? ['a crash and a timeout together (each is proved alone)'] : []),
     ...(items.length > 0 && sampled > 0
       ? [`${pluralize(sampled, 'configuration')} too large to explore`]
       : []),
     ...(skipped.length > 0 ? [pluralize(skipped.length, 'skipped configuration')] : []),
     ...items.slice(1),
   ]
+}
+
+/** The summary may show only one of these proofs, and its reader could not tell what holds for the other event. */
+function hasSeparateProofs({ claims }: CheckReport): boolean {
+  const competing = claims.filter(hasCompetingRequests)
+  const withCrash = competing.filter(({ bounds }) => bounds.crashes)
+  const hasTimeout = ({ bounds: { timeouts } }: Claim) =>
+    typeof timeouts === 'object' ? Object.values(timeouts).some(Boolean) : timeouts !== 0
+  return withCrash.length > 0 && competing.some(hasTimeout) && !withCrash.some(hasTimeout)
 }
 
 function workText(report: CheckReport): string {
