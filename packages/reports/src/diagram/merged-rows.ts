@@ -16,7 +16,7 @@ export function mergedRows(diagram: MessageDiagram, rows: readonly Row[]): Row[]
     const [from = 0, to = 0] = [earlier, later].map(({ index }) => timeOf(diagram, index))
     return to - from <= maxSpreadMicros
   }
-  return withCollected(withAlikeSteps(withSyncs(rows), isClose), isClose)
+  return withCollected(withAlikeSteps(withSyncs(diagram, rows), isClose), isClose)
 }
 
 type IsClose = (earlier: Row, later: Row) => boolean
@@ -33,8 +33,11 @@ function hasRemark({ notes }: Row): boolean {
   return notes.some(({ kind }) => kind !== 'narration')
 }
 
-/** A sync that only releases what the node's previous step has sent belongs to that step. */
-function withSyncs(rows: readonly Row[]): Row[] {
+/**
+ * A sync that only releases what the node's previous step has sent belongs to that step. A partial sync does not
+ * complete that step, so it keeps its own row if it has an output or a reply.
+ */
+function withSyncs({ moments }: MessageDiagram, rows: readonly Row[]): Row[] {
   const merged: Row[] = []
   const latest = new Map<number | undefined, number>()
   for (const row of rows) {
@@ -42,7 +45,8 @@ function withSyncs(rows: readonly Row[]): Row[] {
     const position = latest.get(row.lanes[0]) ?? -1
     const previous = merged[position]
     const isSync = row.marks[0]?.kind === 'durable' && row.changes.length === 0
-    if (previous && isSync && previous.writes.length > 0 && !hasRemark(row)) {
+    const needsOwnRow = hasRemark(row) || (moments[row.index]?.partialSync && row.marks.length > 1)
+    if (previous && isSync && previous.writes.length > 0 && !needsOwnRow) {
       merged[position] = {
         ...previous,
         moments: [...previous.moments, row.index],

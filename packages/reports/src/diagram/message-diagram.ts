@@ -71,6 +71,8 @@ export interface DiagramMoment {
   readonly changes?: readonly FieldChange[]
   /** What the step writes to its node's disk: the kinds of its records, or the names of its files. */
   readonly writes?: readonly string[]
+  /** Set for a sync after which later records of the node are still not durable. */
+  readonly partialSync?: true
   /** Set if the moment explains nothing by itself, such as a start or a handshake. */
   readonly routine?: true
   /** In a simulated run: the step's messages that enter the network, even if no arrow shows them. */

@@ -49,6 +49,8 @@ export class NodeEffects {
   readonly #changes = new Map<number, FieldChange[]>()
   readonly #records = new Map<number, readonly View[]>()
   readonly #writes = new Map<number, string[]>()
+  /** The steps after which their node has records that are not yet durable. */
+  readonly #stepsWithUnsynced = new Set<number>()
 
   readonly #shown: Shown
 
@@ -64,6 +66,7 @@ export class NodeEffects {
    */
   observe(id: number, node: AnyNode | undefined, step?: number, records?: StepRecords): void {
     this.#unsynced.set(id, records?.unsynced.map(this.#shown) ?? [])
+    if (step !== undefined && records?.unsynced.length) this.#stepsWithUnsynced.add(step)
     if (step !== undefined && records?.affected.length)
       this.#records.set(step, records.affected.map(this.#shown))
     if (step !== undefined && records?.written.length)
@@ -101,7 +104,15 @@ export class NodeEffects {
       const records = this.#records.get(moment.number)
       const marks = moment.marks.map((mark) => (records ? withRecords(mark, records) : mark))
       const writes = this.#writes.get(moment.number)
-      return { ...moment, marks, ...(changes && { changes }), ...(writes && { writes }) }
+      const partialSync =
+        this.#stepsWithUnsynced.has(moment.number) && marks.some(({ kind }) => kind === 'durable')
+      return {
+        ...moment,
+        marks,
+        ...(changes && { changes }),
+        ...(writes && { writes }),
+        ...(partialSync && { partialSync }),
+      }
     })
     const roles = new Set(diagram.lanes.map(({ nodeRole }) => nodeRole))
     const usedByRole = new Map(

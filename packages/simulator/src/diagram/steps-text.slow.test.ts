@@ -1,6 +1,8 @@
 import { type Counterexample, replayCounterexample, type Step } from '@quorate/model-checker'
 import { diagramOfCounterexample } from '@quorate/model-checker/diagram/counterexample-diagram'
 import { memoized } from '@quorate/primitives/testing/memoized'
+import { defineProtocol } from '@quorate/protocols/define-protocol'
+import { ChoosesAgain } from '@quorate/protocols/define-protocol/testing/first-come'
 import { DiagramBuilder } from '@quorate/reports/diagram/diagram-builder'
 import type { MessageDiagram } from '@quorate/reports/diagram/message-diagram'
 import { textDiagram } from '@quorate/reports/diagram/text-diagram'
@@ -78,6 +80,34 @@ describe('a run in which a node forgets its vote', () => {
     expect(prose(abridged(hostile))).toContain('a\\u001b b\\u001b')
     expect(prose(abridged(hostile))).not.toContain('\u001b')
   })
+})
+
+test('an output stays at its sync, unless that sync completes the previous step', () => {
+  const { name: protocol } = defineProtocol({
+    name: 'decides-at-sync',
+    family: 'crash',
+    shape: 'decision',
+    node: ChoosesAgain,
+  })
+  const textOf = (...steps: string[]) =>
+    prose(
+      abridged(
+        diagramOf({
+          protocol,
+          nodes: 2,
+          workload: 'proposals',
+          clients: 2,
+          disk: '20ms',
+          for: '100ms',
+          steps,
+        }),
+      ),
+    )
+  const first = 'ask:0.1>0:propose a@1ms+1ms'
+  expect(textOf(first)).toContain("writes 'chosen' to disk; decides 'a'")
+  const overlapping = textOf(first, 'ask:1.1>0:propose b@2ms+1ms')
+  expect(overlapping).toContain("syncs to disk: chosen (value 'a') ⇒ decides 'b'")
+  expect(overlapping).not.toContain("writes 'chosen' to disk; decides")
 })
 
 describe('records that are not on disk', () => {
