@@ -26,6 +26,14 @@ const declaration = {
 
 const firstCome = defineProtocol(declaration)
 
+test('a copy under a new name has that name as its title, unless the original declares a title', () => {
+  const copy = defineProtocol({ ...firstCome, name: 'renamed' })
+  expect(copy.title).toBe('renamed')
+  expect(defineProtocol({ ...copy, name: 'renamed-again' }).title).toBe('renamed-again')
+  const titled = defineProtocol({ ...firstCome, name: 'titled', title: 'First Come' })
+  expect(defineProtocol({ ...titled, name: 'titled-copy' }).title).toBe('First Come')
+})
+
 describe('a user protocol with only the required members', () => {
   test('runs under chaos, given as an object or by its name, and its planted bug is found and shrunk', () => {
     const run = { chaos: true, seed: 3, for: '5s' } as const

@@ -68,7 +68,7 @@ interface Specification<N extends AnyNode, Result, ModelState>
 }
 
 /** If a protocol has copied these members from one that derived them, it derives its own. */
-const followFromModel = ['faults', 'worlds', 'swarmSettings', 'clocks'] as const
+const followFromDeclaration = ['title', 'faults', 'worlds', 'swarmSettings', 'clocks'] as const
 const followFromRoles = ['roles', 'roleOf', 'resilience', 'defaultNodes'] as const
 
 /**
@@ -85,7 +85,7 @@ export function defineProtocol<N extends AnyNode, Result = Uint8Array, ModelStat
   const { nodeRoles: copiedRoles, ...members } = Object.fromEntries(given) as typeof declaration &
     Pick<Protocol, 'nodeRoles'>
   const roles = hasCounts(members.roles) ? members.roles : copiedRoles
-  const outdated = [...followFromModel, ...(roles ? followFromRoles : [])].filter((member) =>
+  const outdated = [...followFromDeclaration, ...(roles ? followFromRoles : [])].filter((member) =>
     isDerived(declared, member),
   )
   for (const member of outdated) Reflect.deleteProperty(members, member)
@@ -113,7 +113,7 @@ export function defineProtocol<N extends AnyNode, Result = Uint8Array, ModelStat
     ...callbacks,
     [derivedMembers]: derived,
   }
-  for (const member of [...followFromModel, ...followFromRoles])
+  for (const member of [...followFromDeclaration, ...followFromRoles])
     if (members[member] === undefined || isDerived(declared, member))
       Object.assign(derived, { [member]: defined[member] })
   Object.assign(defined, guardedSpecification(defined as never))
