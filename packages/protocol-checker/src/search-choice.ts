@@ -81,7 +81,8 @@ export function searchChoice(options: SearchOptions): SearchChoice {
     if (given === undefined || names.includes(name) || (isDefault && names.includes('deep'))) return
     throw new UsageError(`--${flag} goes with --search ${names.join(' or ')}, not ${name}`)
   }
-  only('threads', threads, 'depth-first', 'deep')
+  // Every search can run in one thread.
+  only('threads', threads === 1 ? undefined : threads, 'depth-first', 'deep')
   only('memory', memory, 'breadth-first', 'depth-first', 'bitstate')
   only('seed', seed, 'deep')
   only('steps', steps, 'deep')
@@ -136,7 +137,8 @@ function memoryOf(text: string, search: SearchName): number {
   const bytes = bytesOf(text)
   const { min, max } = memoryBounds[search]
   if (bytes >= min && bytes <= max) return bytes
-  const range = bytes < min ? `needs ${byteCount(min)}` : `can use ${byteCount(max)} at most`
+  const range =
+    bytes < min ? `needs at least ${byteCount(min)}` : `can use ${byteCount(max)} at most`
   throw new UsageError(`--memory '${text}': a ${search} search ${range}`)
 }
 

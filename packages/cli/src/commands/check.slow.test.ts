@@ -370,7 +370,7 @@ describe('quorate check', () => {
       'expected a value like election=2,heartbeat=1',
     ],
     [['check', 'raft', '--timeouts', 'election=1,election=2'], 'the election timer is named twice'],
-    [['check', 'raft', '--memory', '1MB'], 'a breadth-first search needs 64 MB'],
+    [['check', 'raft', '--memory', '1MB'], 'a breadth-first search needs at least 64 MB'],
     [['check', 'raft', '--world', 'nix'], "raft has no world 'nix': --worlds lists"],
     [['check', 'raft', '--propose', 'x'], '--propose: Raft does not decide on proposals'],
     [['check', 'paxos', '--propose', 'a@x'], "--propose 'a@x': after @ comes a node"],
