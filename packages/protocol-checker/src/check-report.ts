@@ -22,6 +22,7 @@ import { drawsIn, type ExploredWorld, notCoveredBy } from './not-covered.ts'
 import { claimsOf, requestCountOf, withLimits } from './proved-claims.ts'
 import type { DeepOutcome } from './random-searches.ts'
 import { type SpecificationRemark, specificationRemarks } from './remarks/specification-remarks.ts'
+import type { SearchChoice } from './search-choice.ts'
 import type { SearchedWorld } from './search-world.ts'
 import {
   type SimulationsOutcome,
@@ -29,6 +30,7 @@ import {
   simulationsReport,
   stormText,
 } from './simulations/simulations-report.ts'
+import { uncheckedLiveness } from './unchecked-liveness.ts'
 import { undecidedGoal } from './undecided-goal.ts'
 import { untriedFaults, withLossesByDelay } from './untried-faults.ts'
 import { type CheckedParameter, checkedParameters } from './varied-parameters.ts'
@@ -135,15 +137,15 @@ export interface CheckOutcome {
 
 export function checkReport(
   subject: CheckSubject,
-  search: string,
+  choice: SearchChoice,
   outcome: CheckOutcome,
   interrupted: boolean,
 ): CheckReport {
   const { searched: exhaustive, skipped, simulations, deep, linesNeverRun } = outcome
   const deepWorlds = deep && subject.protocol ? searchedWorlds(subject.protocol, deep) : []
-  const isShown = (one: SearchedWorld) => search === 'deep' || one.searched.result.violation
+  const isShown = (one: SearchedWorld) => choice.name === 'deep' || one.searched.result.violation
   const searched = [...exhaustive, ...deepWorlds.filter(isShown)]
-  const worlds = searched.map((one) => worldReport(one.world, one.searched))
+  const worlds = searched.map((one) => worldReport(one.world, one.searched, choice.name))
   const ofDeep = deepWorlds.map((one) => worldReport(one.world, one.searched))
   const properties = mergedProperties(subject, [...worlds, ...ofDeep], deep, simulations)
   const results = [[...exhaustive, ...deepWorlds], properties, deep, simulations] as const
@@ -160,10 +162,12 @@ export function checkReport(
     ({ verdict, sampled }, i) =>
       verdict === 'violated' || (interrupted ? searched[i]?.searched.interrupted : !sampled),
   )
-  const phase = deep && worlds.length >= subject.worlds.length ? ' during the deep search' : ''
+  const phase = deep?.interrupted ? ' during the deep search' : ''
+  const unchecked = uncheckedLiveness(subject, choice, properties, deep)
+  const openGoal = undecidedGoal(subject, outcome) ?? unchecked
   const verdict = verdictOf(
     subject,
-    { worlds, deciding, properties, evidence, idle, openGoal: undecidedGoal(subject, outcome) },
+    { worlds, deciding, properties, evidence, idle, openGoal },
     [doubt(outcome.guessed?.because), ...findingsOfSimulations(simulated, storm)],
     interrupted ? `interrupted${phase}; no violation so far` : undefined,
   )
@@ -177,7 +181,7 @@ export function checkReport(
   return {
     schema: 'quorate.check/2',
     subject: subject.name,
-    search,
+    search: choice.name,
     ...verdict,
     ...totalsOf(worlds),
     complete:
@@ -371,7 +375,6 @@ function verdictOf(
   const findings = deciding
     .filter(({ because }) => because !== nothingExercised)
     .map((world) => findingOf({ verdict: world.verdict, because: becauseInWorld(world) }))
-  const open = properties.find(({ undecided, searched }) => undecided && searched)
   return judge(
     [
       ...ofSimulations,
@@ -381,10 +384,6 @@ function verdictOf(
       doubt(idle && `${idle.what} was not exercised: ${idle.advice}`),
       doubt(unproved(subject, worlds, properties)),
       doubt(openGoal),
-      doubt(
-        open &&
-          `${open.name} was not checked: it needs the deep search, which --steps 0 turns off, in a world that makes progress from its initial state; try quorate run`,
-      ),
       ...properties.map(evidenceFor),
     ],
     protocol?.shape === 'none'

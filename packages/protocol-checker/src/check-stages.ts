@@ -60,7 +60,7 @@ export async function checkWorlds(
   }
   const ofRandom = random && (await randomOutcome(random, worlds.hasFailed, subject, choice, job))
   const outcome = { searched: worlds.searched, skipped: worlds.skipped, ...ofRandom }
-  return checkReport(subject, choice.name, outcome, job.signal.aborted)
+  return checkReport(subject, choice, outcome, job.signal.aborted)
 }
 
 /**

@@ -51,6 +51,8 @@ export class RandomSearches {
   #runner: TrialRunner | undefined
   /** The time of the stages that are over. */
   #seconds = 0
+  /** Whether the job was aborted during one of these stages, rather than during an exhaustive search between them. */
+  #wasInterrupted = false
 
   /** @param subject called late, since an exhaustive search may find that a world has to be skipped */
   constructor(subject: () => DeepSubject, steps: number, choice: SearchChoice, job: Job) {
@@ -67,12 +69,11 @@ export class RandomSearches {
   /** Undefined if no trial has run. */
   get deep(): DeepOutcome | undefined {
     if (this.#trials.length === 0) return undefined
-    const interrupted = this.#job.signal.aborted
     return {
       seed: this.#choice.seed,
       trials: this.#trials,
       wallSeconds: this.#seconds,
-      interrupted,
+      interrupted: this.#wasInterrupted,
     }
   }
 
@@ -139,6 +140,7 @@ export class RandomSearches {
       await runInOrder(stream, runner ?? (await this.#sharedRunner()), job)
     } finally {
       this.#seconds = seconds()
+      this.#wasInterrupted = job.signal.aborted
     }
   }
 

@@ -103,7 +103,12 @@ export interface CounterexampleReport {
   readonly cycle?: readonly Step[]
 }
 
-export function worldReport(world: CheckedWorld, searched: Searched): CheckedWorldReport {
+/** @param search the name of the search, which only affects the advice in the report */
+export function worldReport(
+  world: CheckedWorld,
+  searched: Searched,
+  search?: string,
+): CheckedWorldReport {
   const { result, wallSeconds: seconds } = searched
   const goals = decidedGoals(world, searched)
   const liveness =
@@ -117,7 +122,7 @@ export function worldReport(world: CheckedWorld, searched: Searched): CheckedWor
       violation: faultOf(world, result, properties),
       examined: { count: world.expectedStates ?? 0 },
     },
-    doubt(reservation(searched, liveness)),
+    doubt(reservation(searched, liveness, search)),
     ...properties.map(evidenceFor),
   ]
   return {
@@ -183,6 +188,7 @@ function faultOf(
 function reservation(
   { result, interrupted }: Searched,
   liveness: LivenessResult | undefined,
+  search: string | undefined,
 ): string | undefined {
   const { verdict, bounds, certainty, uniqueStates, endedBy } = result
   if (interrupted) return 'interrupted before the search was complete; no violation so far'
@@ -195,8 +201,9 @@ function reservation(
     ...(bounds.states === undefined ? [] : [pluralize(bounds.states, 'state')]),
   ]
   const within = limits.length === 0 ? '' : ` (limit: ${limits.join(' and ')})`
+  const otherSearch = search === 'breadth-first' ? ', or try --search depth-first' : ''
   const rest = canProve(certainty)
-    ? `and the search is incomplete${endedBy === 'memory' ? ', because it reached the limit of --memory' : ': raise the limit, or make the world smaller'}`
+    ? `and the search is incomplete${endedBy === 'memory' ? `, because it reached its memory limit: give a larger --memory${otherSearch}` : ': raise the limit, or make the world smaller'}`
     : `which proves nothing: ${certaintyText(certainty)}`
   return `${seen}${within}, ${rest}`
 }

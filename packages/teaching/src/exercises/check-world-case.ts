@@ -73,7 +73,7 @@ async function explored(
     const { property, message, path } = violation
     const outcome = { searched: [{ world, searched }], skipped: [] }
     const found =
-      path.length > 0 && foundCounterexample(checkReport(subject, choice.name, outcome, false))
+      path.length > 0 && foundCounterexample(checkReport(subject, choice, outcome, false))
     if (!found) return failed(run, situation, { property, message })
     const onPath = problemOf(() => {
       for (const step of path) run.takeIfPossible(step)
