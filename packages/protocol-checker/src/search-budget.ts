@@ -39,7 +39,8 @@ export class SearchBudget {
   /** Continues a search within the limit and the budget. */
   async spend(search: BreadthFirstSearch, { work, onlyToFinish }: WorkLimit): Promise<void> {
     this.#searches.add(search)
-    const allowance = this.allowance(work, search)
+    // A large proof must not use up the short search for a counterexample in another world.
+    const allowance = onlyToFinish ? this.allowance(work, search) : work
     const unfinished = this.#smallerThan(search).filter((one) => !isComplete(one))
     const mayFinish = [search, ...unfinished].map((one) => this.#finishTest(one, allowance))
     await search.continueWhile(

@@ -64,7 +64,7 @@ export class Fingerprints<N extends AnyNode> {
   readonly #setup: SearchSetup<N>
   readonly #layout: StateLayout
   readonly #locals: readonly HashCache[]
-  readonly #actors: readonly HashCache[]
+  #actors: readonly HashCache[] = []
   readonly #envelopes = cacheOfDigests((id) => this.#envelopeBytes(id))
   readonly #histories = cacheOfDigests((id) => this.#historyBytes(id))
   readonly #writer = new Writer()
@@ -73,7 +73,12 @@ export class Fingerprints<N extends AnyNode> {
     this.#setup = setup
     this.#layout = layoutOf(setup)
     this.#locals = setup.nodes.map((_, node) => cacheOfDigests((id) => this.#localBytes(node, id)))
-    this.#actors = setup.nodes.map((_, slot) => new HashCache((id) => this.#actorHash(slot, id)))
+    this.forgetActors()
+  }
+
+  /** Called when the actor states have got new ids. */
+  forgetActors(): void {
+    this.#actors = this.#locals.map((_, slot) => new HashCache((id) => this.#actorHash(slot, id)))
   }
 
   /** Sets `low` and `high` to the fingerprint of the state with this vector. */

@@ -16,6 +16,9 @@ import { expanded, left, SearchStack, waiting } from './search-stack.ts'
 import { minimized } from './shortened-path.ts'
 import { stackPath } from './stack-path.ts'
 
+/** Only the stack needs actor states, so the others are freed whenever this many have been added. */
+const actorsPerCollection = 200_000
+
 /** Options for one of several searches that share a visited set. */
 export interface SharedSearch {
   readonly visited: Visited
@@ -44,6 +47,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
   readonly #sleepSets: SleepSet[] | undefined
   readonly #depthLimit: number
   readonly #stateLimit: number
+  #maxActors = actorsPerCollection
   #unique = 0
   #generated = 0
   #depth = 0
@@ -228,7 +232,20 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     return this.violated || this.#unique >= this.#stateLimit || this.#stack.count === 0
   }
 
+  get #actorCount(): number {
+    return this.#setup.actors.reduce((sum, { count }) => sum + count, 0)
+  }
+
+  #freeUnusedActors(): void {
+    this.#space.freeUnusedActors()
+    this.#stack.fingerprints.forgetActors()
+    this.#checker.forgetProjections()
+    // Collecting takes time in proportion to the stack, which may be long.
+    this.#maxActors = this.#actorCount + Math.max(actorsPerCollection, 2 * this.#stack.count)
+  }
+
   #expand(state: number): void {
+    if (this.#actorCount > this.#maxActors) this.#freeUnusedActors()
     const { statuses, lows, highs, depths } = this.#stack
     statuses[state] = left
     const expansion = this.#visited.expand(

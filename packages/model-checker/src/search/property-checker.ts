@@ -91,6 +91,13 @@ export class PropertyChecker<N extends AnyNode> {
     return this.#projections.bytesSoon + this.#projectionsOutside.bytes
   }
 
+  /** Needed when the actor states have got new ids, or a property has read a new member. */
+  forgetProjections(): void {
+    const { vectors } = this.#space.states
+    this.#projections = new ProjectedStates(this.#setup, vectors, this.#read.names)
+    this.#projectionsOutside = new BitSet()
+  }
+
   #checkNodes(state: number, parent: number, changedSlots: number): boolean {
     const { count } = this.#projections
     const projection = this.#projections.of(state, parent, changedSlots)
@@ -101,8 +108,7 @@ export class PropertyChecker<N extends AnyNode> {
     if (this.#setup.symmetry) this.#checkImages(this.#setup.symmetry, state, within)
     if (names.size === size) return within
     // Equal projections no longer imply equal results, so even this state may have skipped an image that it needs.
-    this.#projections = new ProjectedStates(this.#setup, this.#space.states.vectors, names)
-    this.#projectionsOutside = new BitSet()
+    this.forgetProjections()
     return this.#checkNodes(state, parent, changedSlots)
   }
 

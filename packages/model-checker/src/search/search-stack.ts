@@ -35,7 +35,7 @@ export class SearchStack<N extends AnyNode> implements StateStore {
   /** If true, no state is kept. */
   closed = false
   readonly #vector: Int32Array
-  readonly #fingerprints: Fingerprints<N>
+  readonly fingerprints: Fingerprints<N>
   readonly #admits: (low: number, high: number, depth: number) => boolean
 
   /** @param admits decides whether to keep a state, given its fingerprint and depth */
@@ -46,13 +46,13 @@ export class SearchStack<N extends AnyNode> implements StateStore {
     const { length } = layoutOf(setup)
     this.vectors = new PackedVectors(length)
     this.#vector = new Int32Array(length)
-    this.#fingerprints = new Fingerprints(setup)
+    this.fingerprints = new Fingerprints(setup)
     this.#admits = admits
   }
 
   /** @returns the stack index, or −1 if the state is not kept */
   enter(): number {
-    const fingerprints = this.#fingerprints
+    const { fingerprints } = this
     this.vectors.read(this.count, this.#vector)
     fingerprints.take(this.#vector)
     const { low, high } = fingerprints
@@ -74,7 +74,7 @@ export class SearchStack<N extends AnyNode> implements StateStore {
 
   /** Whether the state entered last, kept or not, equals the one at this index. */
   isLatest(index: number): boolean {
-    const { low, high } = this.#fingerprints
+    const { low, high } = this.fingerprints
     return this.lows[index] === low && this.highs[index] === high
   }
 

@@ -88,6 +88,16 @@ export class MoveLists<N extends AnyNode> {
     return this.#offsets.byteLength + this.words.byteLength
   }
 
+  /** The number of words in use. */
+  get length(): number {
+    return this.#end
+  }
+
+  clear(): void {
+    this.#end = 1
+    this.#offsets.fill(0)
+  }
+
   /** The offset of an actor state's list. */
   of(slot: number, actor: number): number {
     const index = actor * this.#slots + slot

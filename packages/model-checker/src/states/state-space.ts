@@ -40,6 +40,12 @@ import { Successors } from './successors.ts'
 import type { Visitor } from './visitor.ts'
 
 const allSlots = -1
+/**
+ * The lists of moves may take 16 MB, and 16 bytes for each stored state. They need more only if most of the state is in
+ * one inbox, and then few lists are ever read twice.
+ */
+const listWords = 1 << 22
+const listWordsPerState = 4
 
 /**
  * The state space: global states and the transitions between them.
@@ -97,6 +103,27 @@ export class StateSpace<N extends AnyNode> {
     const vector = vectorOf(this.#setup, first)
     this.#setup.symmetry?.begin(vector)
     visitor.reached(this.intern(vector), true)
+  }
+
+  /** Frees the actor states that no stored state has. The others get new ids, so the store must not hash its vectors. */
+  freeUnusedActors(): void {
+    const { actors, inboxes } = this.#setup
+    const { vectors, count } = this.states
+    const states = Array.from({ length: count }, (_, state) => ({
+      vector: this.vector(state),
+      locals: actors.map((_, slot) => this.local(state, slot)),
+      envelopes: actors.map((one, slot) => one.envelopesOf(vectors.get(state, slot))),
+    }))
+    for (const table of [inboxes, ...actors, this.#lists]) table.clear()
+    vectors.length = 0
+    for (const { vector, locals, envelopes } of states) {
+      for (const [slot, one] of actors.entries())
+        vector[slot] = one.intern(
+          locals[slot] as number,
+          inboxes.intern(envelopes[slot] as Int32Array),
+        )
+      vectors.push(vector)
+    }
   }
 
   /** The id of the state with this vector, which is added if it is new. */
@@ -205,6 +232,10 @@ export class StateSpace<N extends AnyNode> {
     const enabled = this.#enabled
     const first = only === allSlots ? 0 : only
     const stop = only === allSlots ? nodes.length : only + 1
+    if (this.#lists.length > listWords + listWordsPerState * this.states.count) {
+      this.#lists.clear()
+      this.#setup.inboxes.forgetChanges()
+    }
     this.#state = state
     this.states.vectors.read(state, this.#vector)
     enabled.select(this.#vector, first, stop, sleepSet)

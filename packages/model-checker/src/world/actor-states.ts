@@ -4,12 +4,12 @@ import { arrival, type Inboxes } from './inboxes.ts'
 
 /**
  * Interns the actor states of one slot. An actor state is a node's local state together with its inbox. It determines
- * nearly everything that can happen to the node, and far fewer of them exist than global states.
+ * nearly everything that can happen to the node. Most worlds have far fewer of them than global states.
  */
 export class ActorStates {
   count = 0
   readonly #inboxes: Inboxes
-  readonly #ids = new PairTable()
+  #ids = new PairTable()
   /** By id: the local state and the inbox. */
   #parts: Int32Array = new Int32Array(64)
 
@@ -19,6 +19,11 @@ export class ActorStates {
 
   get bytes(): number {
     return this.#ids.bytes + this.#parts.byteLength
+  }
+
+  clear(): void {
+    this.count = 0
+    this.#ids = new PairTable()
   }
 
   intern(local: number, inbox: number): number {

@@ -18,8 +18,8 @@ export const withdrawal = 3
 export class Inboxes {
   readonly #links: Links
   readonly #isSet: boolean
-  readonly #table = new VectorTable()
-  readonly #changes = new PairTable()
+  #table = new VectorTable()
+  #changes = new PairTable()
 
   /** @param isSet whether the network is a set, which holds an envelope once and for ever */
   constructor(links: Links, isSet: boolean) {
@@ -30,6 +30,17 @@ export class Inboxes {
 
   get bytes(): number {
     return this.#table.bytes + this.#changes.bytes
+  }
+
+  /** Forgets all inboxes. The arrays that `envelopesOf` has returned stay as they are. */
+  clear(): void {
+    this.#table = new VectorTable()
+    this.forgetChanges()
+    this.intern([])
+  }
+
+  forgetChanges(): void {
+    this.#changes = new PairTable()
   }
 
   /** @param envelopes sorted by link */
