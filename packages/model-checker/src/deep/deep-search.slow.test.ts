@@ -100,6 +100,20 @@ describe('the deep search', () => {
     expect(searched({ ...world, invariants }, { steps: 60_000 }).isSaturated).toBe(false)
   })
 
+  test('is not saturated if timeouts still lead to a few new states', () => {
+    const invariants = [{ property: 'true', broken: () => undefined }]
+    const world = { nodeClass: Toggle, nodes: 9, invariants, bounds: { timeouts: 200 } }
+    const steps = 60_000
+    const search = new DeepSearch(world, { seed: 1, steps })
+    search.advance(steps / 2)
+    const early = search.result().uniqueStates
+    while (search.advance(steps));
+    const { uniqueStates, isSaturated } = search.result()
+    expect(uniqueStates - early).toBeGreaterThan(0)
+    expect(uniqueStates - early).toBeLessThan(steps / 2000)
+    expect(isSaturated).toBe(false)
+  })
+
   test('is not saturated if it was stopped early', () => {
     const search = new DeepSearch(voting, { seed: 1, steps: 2_000_000 })
     search.advance(100)

@@ -61,8 +61,9 @@ export interface DeepSearchResult extends ExplorationResult {
   /** Whether the violation is a liveness violation. */
   readonly isStall: boolean
   /**
-   * Whether the search has nearly stopped finding anything new. In the second half of its steps, fewer than one step in
-   * a thousand found a new transition of a node, a new feature, a new history, or a new state for the invariants to check.
+   * Whether the search has stopped finding anything new. In the second half of its steps, it found no new transition of a
+   * node, no new feature, no new history, and no new state for the invariants to check. If no timer can fire, one such
+   * discovery in a thousand steps is allowed.
    */
   readonly isSaturated: boolean
 }
@@ -76,8 +77,8 @@ const freshRounds = 12
 /** A search ends early after this many steps, and as many as it took before, without anything new. */
 const fruitlessSteps = 30_000
 /**
- * A search is saturated if it needs more steps than this for each discovery. Even a tiny protocol has a few rare
- * transitions, so hardly any search would be saturated if it had to find nothing at all.
+ * Without timeouts, a search is saturated if it needs more steps than this for each discovery, because even a tiny
+ * protocol has a few rare transitions. With timeouts, a rare discovery may be a later round, so there must be none.
  */
 const stepsPerDiscovery = 1_000
 /** The work of drawing a round, in steps. */
@@ -216,7 +217,9 @@ export class DeepSearch<N extends AnyNode> {
   get #isSaturated(): boolean {
     const { steps } = this.#settings
     const hasEnded = this.#runner.steps >= steps || this.#findsNothingNew()
-    return hasEnded && (this.#discoveries - this.#earlyDiscoveries) * stepsPerDiscovery < steps / 2
+    const hasTimeouts = this.#runner.setup.budgets.timeouts.some(({ limit }) => limit > 0)
+    const allowed = hasTimeouts ? 0 : steps / 2 / stepsPerDiscovery
+    return hasEnded && this.#discoveries - this.#earlyDiscoveries <= allowed
   }
 
   progress(): SearchProgress {

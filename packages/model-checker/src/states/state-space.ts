@@ -234,7 +234,7 @@ export class StateSpace<N extends AnyNode> {
     const stop = only === allSlots ? nodes.length : only + 1
     if (this.#lists.length > listWords + listWordsPerState * this.states.count) {
       this.#lists.clear()
-      this.#setup.inboxes.forgetChanges()
+      this.#setup.inboxes.forgetArrivals()
     }
     this.#state = state
     this.states.vectors.read(state, this.#vector)

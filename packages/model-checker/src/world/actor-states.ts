@@ -1,6 +1,6 @@
 import { PairTable } from '../tables/pair-table.ts'
 import { withRoom } from '../tables/with-room.ts'
-import { arrival, type Inboxes } from './inboxes.ts'
+import type { Inboxes } from './inboxes.ts'
 
 /**
  * Interns the actor states of one slot. An actor state is a node's local state together with its inbox. It determines
@@ -46,7 +46,7 @@ export class ActorStates {
 
   /** The actor state after an envelope was sent to it. */
   withEnvelope(actor: number, envelope: number): number {
-    const inbox = this.#inboxes.after(this.inboxOf(actor), arrival, envelope)
+    const inbox = this.#inboxes.afterArrival(this.inboxOf(actor), envelope)
     return this.intern(this.localOf(actor), inbox)
   }
 

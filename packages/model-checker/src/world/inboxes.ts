@@ -6,7 +6,7 @@ import { VectorTable } from '../tables/vector-table.ts'
 export const emptyInbox = 0
 
 /** The changes of an inbox. Each concerns one envelope. */
-export const arrival = 0
+const arrival = 0
 /** The oldest envelope of a link is delivered or lost. A set network keeps it. */
 export const removal = 1
 /** The oldest envelope of a link is duplicated. */
@@ -19,7 +19,7 @@ export class Inboxes {
   readonly #links: Links
   readonly #isSet: boolean
   #table = new VectorTable()
-  #changes = new PairTable()
+  #arrivals = new PairTable()
 
   /** @param isSet whether the network is a set, which holds an envelope once and for ever */
   constructor(links: Links, isSet: boolean) {
@@ -29,18 +29,18 @@ export class Inboxes {
   }
 
   get bytes(): number {
-    return this.#table.bytes + this.#changes.bytes
+    return this.#table.bytes + this.#arrivals.bytes
   }
 
   /** Forgets all inboxes. The arrays that `envelopesOf` has returned stay as they are. */
   clear(): void {
     this.#table = new VectorTable()
-    this.forgetChanges()
+    this.forgetArrivals()
     this.intern([])
   }
 
-  forgetChanges(): void {
-    this.#changes = new PairTable()
+  forgetArrivals(): void {
+    this.#arrivals = new PairTable()
   }
 
   /** @param envelopes sorted by link */
@@ -54,16 +54,16 @@ export class Inboxes {
     return table.wordsOf(inbox).subarray(table.start(inbox), table.stop(inbox))
   }
 
-  /** The inbox after a change. */
-  after(inbox: number, change: number, envelope: number): number {
-    const key = 4 * envelope + change
-    const known = this.#changes.get(inbox, key)
+  /** Cached, since a search asks for it whenever a message is sent. The lists of moves cache the other changes. */
+  afterArrival(inbox: number, envelope: number): number {
+    const known = this.#arrivals.get(inbox, envelope)
     return known >= 0
       ? known
-      : this.#changes.add(inbox, key, this.#changed(inbox, change, envelope))
+      : this.#arrivals.add(inbox, envelope, this.after(inbox, arrival, envelope))
   }
 
-  #changed(inbox: number, change: number, envelope: number): number {
+  /** The inbox after a change. */
+  after(inbox: number, change: number, envelope: number): number {
     const before = this.envelopesOf(inbox)
     if (this.#isSet && change !== withdrawal && before.includes(envelope)) return inbox
     const at = this.#positionOf(before, change, envelope)
