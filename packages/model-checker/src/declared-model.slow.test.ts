@@ -12,6 +12,7 @@ import { DepthFirst } from './search/depth-first.ts'
 import { searchSetupOf } from './setup/search-setup.ts'
 import { type NaiveRole, naiveModelCheck } from './testing/naive-model-checker.ts'
 import { randomProtocol } from './testing/random-protocol.ts'
+import { declaredRoles } from './testing/random-system.ts'
 
 /** The naive model checker is slow, so larger worlds are left out. */
 const maxStates = 400
@@ -29,12 +30,6 @@ function randomSystem(seed: number) {
     [head, tail],
     [head, tail, tail],
   ])
-  const declared = ({ name, crashes, maxFaulty, getsCommands }: NaiveRole) => ({
-    count: roles.filter((role) => role.name === name).length,
-    crashes,
-    maxFaulty,
-    commands: getsCommands ? ['go'] : [],
-  })
   const nodeClass = randomProtocol({ seed, symmetric: random.bernoulli(0.5) })
   const hasGoal = seed % 2 === 0
   const protocol = defineProtocol({
@@ -43,7 +38,7 @@ function randomSystem(seed: number) {
     shape: 'none',
     node: nodeClass,
     channels: { lose: true, duplicate: true, reorder: !isOrdered },
-    roles: { head: declared(head), tail: declared(tail) },
+    roles: declaredRoles(roles),
     goals: hasGoal ? [{ property: 'anything', eventually: () => true }] : [],
     worlds: [],
   })

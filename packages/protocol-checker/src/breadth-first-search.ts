@@ -8,7 +8,7 @@ import type { AnyNode, Protocol } from '@quorate/protocol-api'
 import type { CheckedWorld } from './check-subject.ts'
 import { runLiveness, runSearch } from './run-search.ts'
 import type { SearchChoice } from './search-choice.ts'
-import type { Work } from './search-work.ts'
+import { isLess, type Work } from './search-work.ts'
 import type { Searched } from './searched.ts'
 
 /** By default, a breadth-first search may use this share of the machine's memory for its states. */
@@ -50,6 +50,12 @@ export class BreadthFirstSearch {
     this.#exploration = withUsageErrors(() => new Exploration(options))
     const result = this.#exploration.result()
     this.searched = { wallSeconds: 0, interrupted: false, result, liveness: [] }
+  }
+
+  /** Continues the search, and then checks the goals. Without a limit, the world is explored in full. */
+  async continueWithin(limit: Work | undefined): Promise<void> {
+    await this.continueWhile(() => !limit || isLess(this.work, limit))
+    await this.checkGoals(limit?.runs)
   }
 
   /** Expands states until the search ends, the job is aborted or the condition is false. */

@@ -9,7 +9,7 @@ import type { CheckedWorld } from './check-subject.ts'
 import { exploreInThreads } from './depth-first-threads.ts'
 import { progressReporter, runSearch, type Search } from './run-search.ts'
 import type { SearchChoice } from './search-choice.ts'
-import { isLess, type Work } from './search-work.ts'
+import type { Work } from './search-work.ts'
 import type { Searched } from './searched.ts'
 
 export interface SearchedWorld {
@@ -77,8 +77,7 @@ async function breadthFirst(
   maxWork: Work | undefined,
 ): Promise<Searched> {
   const search = new BreadthFirstSearch(world, choice, job)
-  await search.continueWhile(() => !maxWork || isLess(search.work, maxWork))
-  await search.checkGoals(maxWork?.runs)
+  await search.continueWithin(maxWork)
   return search.searched
 }
 

@@ -6,7 +6,7 @@ import type { SkippedWorld } from './check-report.ts'
 import { type CheckedWorld, type CheckSubject, hasLimit } from './check-subject.ts'
 import { SearchBudget, type WorkLimit } from './search-budget.ts'
 import type { SearchChoice } from './search-choice.ts'
-import { isLess, smallWork, workOf } from './search-work.ts'
+import { smallWork, workOf } from './search-work.ts'
 import { type SearchedWorld, searchWorld } from './search-world.ts'
 import { isDecided, isViolated } from './world-outcomes.ts'
 import { worldReport } from './world-report.ts'
@@ -94,10 +94,7 @@ export class WorldSearches {
       this.#searches.get(world) ?? new BreadthFirstSearch(world, this.#choice, this.#job)
     this.#searches.set(world, search)
     if (limit && world.capped) await this.budget.spend(search, limit)
-    else {
-      await search.continueWhile(() => !limit || isLess(search.work, limit.work))
-      await search.checkGoals(limit?.work.runs)
-    }
+    else await search.continueWithin(limit?.work)
     if (!limit || isDecided(search)) search.close()
     return search.searched
   }

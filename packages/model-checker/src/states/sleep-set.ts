@@ -43,12 +43,12 @@ export const emptySleepSet: Readonly<SleepSet> = {
 }
 
 /** The number of bits in `awakeSlots`. */
-export const maxSlots = 32
+export const awakeSlotBits = 32
 
 /** Whether every state is expanded in full, and moves of different slots depend on each other only as described above. */
 export function allowsSleepSets<N extends AnyNode>(setup: SearchSetup<N>): boolean {
   const { constraint, symmetry, reduction, timing, globalClock, byzantine, nodes } = setup
   const isWhole = !constraint && !symmetry && reduction === 'none'
   const areIndependent = timing !== 'lockstep' && !globalClock && !byzantine.anyHearsAtOnce
-  return isWhole && areIndependent && nodes.length <= maxSlots
+  return isWhole && areIndependent && nodes.length <= awakeSlotBits
 }

@@ -27,7 +27,7 @@ import {
   requestRank,
   stepWord,
 } from './move-lists.ts'
-import { emptySleepSet, maxSlots, type SleepSet } from './sleep-set.ts'
+import { awakeSlotBits, emptySleepSet, type SleepSet } from './sleep-set.ts'
 import {
   envelopesWord,
   nextWord,
@@ -71,7 +71,7 @@ export class Successors<N extends AnyNode> {
     this.#historyWord = layoutOf(setup).historyWord
     this.#alwaysAwakeFlags = setup.histories?.mayExclude ? isVisible : 0
     this.#alwaysAwakeSlots =
-      setup.globalClock || setup.symmetry || setup.nodes.length > maxSlots ? -1 : 0
+      setup.globalClock || setup.symmetry || setup.nodes.length > awakeSlotBits ? -1 : 0
     this.#scratch = new Int32Array(vectors.elements)
   }
 

@@ -162,7 +162,8 @@ function drawRoles(random: Random, nodes: number): NaiveRole[] {
   return [drawRole('head', true), ...Array(nodes - 1).fill(drawRole('tail', random.bernoulli(0.5)))]
 }
 
-function declaredRoles(roles: readonly NaiveRole[]) {
+/** The declaration of these roles, given the role of each node. */
+export function declaredRoles(roles: readonly NaiveRole[]) {
   return Object.fromEntries(
     roles.map(({ name, crashes, maxFaulty, getsCommands }) => {
       const count = roles.filter((role) => role.name === name).length

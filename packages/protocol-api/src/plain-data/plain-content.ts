@@ -1,6 +1,7 @@
 import { toHex } from '@quorate/primitives/hex'
 import { isMap, isSet } from '@quorate/primitives/realms'
-import { Writer } from '../contract/schema/writer.ts'
+import { withEncoding } from '../contract/schema/type.ts'
+import type { Writer } from '../contract/schema/writer.ts'
 
 const kinds = {
   undefined: 0,
@@ -108,18 +109,11 @@ function compareBytes(left: Uint8Array, right: Uint8Array): number {
   return left.length - right.length
 }
 
-/** The writer to reuse. Undefined while it is in use. */
-let freeWriter: Writer | undefined
+const plain = { write: writePlain }
 
 /** A text that two values share exactly if they have the same contents, in whatever order. See also `exactKey`. */
 export function plainKey(value: unknown): string {
-  // A getter in the value may call this function, and then needs a writer of its own.
-  const writer = freeWriter ?? new Writer()
-  freeWriter = undefined
-  writer.reset()
-  writePlain(writer, value)
-  freeWriter = writer
-  return toHex(writer.buffer.subarray(0, writer.length))
+  return withEncoding(plain, value, ({ buffer, length }) => toHex(buffer.subarray(0, length)))
 }
 
 /**

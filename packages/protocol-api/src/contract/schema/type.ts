@@ -122,7 +122,12 @@ export function hashEncoded<T>(
   return withEncoding(type, value, ({ buffer, length }) => hasher.hash(buffer.subarray(0, length)))
 }
 
-function withEncoding<T>(type: Type<T>, value: T, use: (writer: Writer) => Uint8Array): Uint8Array {
+/** Writes a value with a reused writer, whose bytes are valid only until `use` returns. */
+export function withEncoding<T, R>(
+  type: Pick<Type<T>, 'write'>,
+  value: T,
+  use: (writer: Writer) => R,
+): R {
   const writer = freeWriter ?? new Writer()
   freeWriter = undefined
   try {
