@@ -337,7 +337,7 @@ function unproved(
   return 'no violation was found, but only random runs have exercised a property: for a proof, declare a model, a monitor, a goal or an invariant, and a world that exercises it'
 }
 
-/** The check has not tried to finish a world that is marked `large`. It has failed to finish every other world. */
+/** Advises only a world that is marked `large`, since the check has already failed to finish the others. */
 function proofAdvice(protocol: CheckSubject['protocol'], planned: CheckSubject['worlds']): string {
   const hasOneRequest = (world: CheckWorld) =>
     protocol && requestCountOf(scopeOf(protocol, world)) === 1

@@ -34,7 +34,7 @@ import { printNotice, untilInterrupted } from '../process/terminal-job.ts'
 import { warnOfImpureState } from '../protocol-arguments/named-protocols.ts'
 import { checkEngine } from '../sweep/engine-flags.ts'
 
-/** The check's own notice comes after 15 s, and a log then gets a line every 30 s. */
+/** A check prints its own notice after 15 s, so the first line of progress comes 30 s after that. */
 const firstProgressSeconds = 45
 
 const help = `

@@ -1,8 +1,8 @@
 import { PairTable } from '../tables/pair-table.ts'
 
 /**
- * A map whose keys are pairs of 32-bit integers. It replaces `Map` in the caches that every step uses, because its
- * hash table is one typed array, which the garbage collector need not trace.
+ * A map whose keys are pairs of 32-bit integers. It suits the caches that every step uses better than `Map`, because
+ * its hash table is one typed array, which the garbage collector need not trace.
  */
 export class PairMap<T> {
   /** In order of insertion. */

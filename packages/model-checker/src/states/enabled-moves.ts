@@ -84,7 +84,8 @@ export class EnabledMoves<N extends AnyNode> {
     const lists = this.#lists
     const { awakeSlots, awakeRanks } = sleepSet
     const awakeFlags = sleepSet.awakeFlags | isConditional | isUnknown | throws
-    const doubtfulFlags = sleepSet.outcome < 0 ? 0 : isVisible
+    // After a visible move, another visible move sleeps only if the two commute in the history.
+    const historyFlags = sleepSet.outcome < 0 ? 0 : isVisible
     let skipped = 0
     let skippedFlags = 0
     this.end = 0
@@ -94,7 +95,8 @@ export class EnabledMoves<N extends AnyNode> {
       const ranks = awakeRanks | -((awakeSlots >> slot) & 1)
       const allFlags = words[list + allFlagsWord] as number
       const awake =
-        (ranks & (words[list + allRanksWord] as number)) | (allFlags & (awakeFlags | doubtfulFlags))
+        (ranks & (words[list + allRanksWord] as number)) | (allFlags & (awakeFlags | historyFlags))
+      // A list without awake moves and without guards is skipped as a whole.
       if ((awake | (allFlags >> guardShift)) === 0) {
         skipped += words[list + countWord] as number
         skippedFlags |= allFlags
@@ -108,7 +110,7 @@ export class EnabledMoves<N extends AnyNode> {
         const rank = words[move + rankWord] as number
         const isAsleep =
           (((ranks >> rank) & 1) | (flags & awakeFlags)) === 0 &&
-          ((flags & doubtfulFlags) === 0 || this.#commutesInHistory(move, vector, sleepSet))
+          ((flags & historyFlags) === 0 || this.#commutesInHistory(move, vector, sleepSet))
         if (isAsleep) {
           skipped += 1
           skippedFlags |= flags

@@ -6,30 +6,30 @@ import type { SearchSetup } from '../setup/search-setup.ts'
  * Partial-Order Methods for the Verification of Concurrent Systems, 1996). No state is left out, and the skipped moves
  * still count as transitions.
  *
- * Suppose that state s was first reached from p by move a. Let b be a move in s of another slot, which concerns no
- * message that a has sent, and let both orders of a and b give the same history. Then b was possible in p, and a is still possible
- * after it: both fit into any bound that they share. The two commute, so b leads from s to the state that a leads to
- * after b.
+ * Suppose that state s was first reached from p by move a. Let b be a move in s that belongs to another slot, and that
+ * concerns no message which a has sent. Then b was possible in p too. Move a is still possible after b, since both fit
+ * into any bound that they share. If both orders give the same history, the two moves commute: b after a leads to the
+ * same state as a after b.
  *
- * A breadth-first search skips b unless it takes b after a in p. The state after b alone was then found before s, and
- * has been expanded already. So the states are found in the same order as without sleep sets.
+ * A breadth-first search skips b if, in p, it took b before a or skipped it. The state after b alone was then found
+ * before s, and has been expanded already. So the states are found in the same order as without sleep sets.
  *
  * A depth-first search skips b if its slot is lower than that of a. It may also skip a move of the other path, but this
  * cannot go on forever. Each time, either b moves to an earlier state, or the last move has a higher slot. All threads
  * agree on slots, so this also holds across threads.
  *
- * The set is stored as its complement, which may have too many members.
+ * The members below describe the moves that are awake. Waking too many moves costs time, but loses no state.
  */
 export interface SleepSet {
-  /** One bit for each slot whose moves are all taken. That includes each slot whose local state a has changed. */
+  /** One bit for each slot whose moves are all taken. That includes every slot whose local state the last move changed. */
   awakeSlots: number
   /** A move is taken if the bit of its rank is set. Ranks that are equal modulo 32 share a bit. */
   awakeRanks: number
   /** Moves with one of these flags are taken. */
   awakeFlags: number
-  /** The number of the outcome of a; −1 if a is not visible. */
+  /** The number of the last move's outcome; −1 if that move is not visible. */
   outcome: number
-  /** The history in p. */
+  /** The history before the last move. */
   history: number
 }
 
