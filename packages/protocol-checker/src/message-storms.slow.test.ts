@@ -57,7 +57,7 @@ function checked({ name, storms, isBroken }: Gossip) {
 test('a violation that another search finds after a storm wins', async () => {
   const isBroken = (requests: number) => requests > 1
   const report = await checked({ name: 'storm-and-bug', storms: () => true, isBroken })
-  expect(report).toMatchObject({ verdict: 'violated', simulations: { runs: 1, cutShort: 1 } })
+  expect(report).toMatchObject({ verdict: 'violated', simulations: { runs: 4, cutShort: 4 } })
   expect(report.simulations?.failure).toBeUndefined()
 })
 

@@ -57,7 +57,7 @@ export function smallCounts(
 }
 
 /** A count is an integer parameter with more than three values, whose unit is no duration or probability. */
-function isCount({ unit, initial, minimum, maximum }: ParameterDeclaration): boolean {
+export function isCount({ unit, initial, minimum, maximum }: ParameterDeclaration): boolean {
   const isInteger = Number.isInteger(initial) && !isDivisible(unit)
   const hasManyValues = Math.floor(maximum) - Math.ceil(minimum) >= 3
   return isInteger && hasManyValues && !isDurationOrProbability(unit)

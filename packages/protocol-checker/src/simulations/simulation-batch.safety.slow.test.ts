@@ -108,9 +108,9 @@ test('a stall does not hide a violation of safety in the same run', () => {
   expect(failure?.property.name).toBe('linearizability')
 })
 
-test('a message storm ends its run, and is named', () => {
+test('a message storm ends its run but not its batch, and is named', () => {
   const result = simulated('simulated-storm', { node: Relaying })
-  expect([result.runs, result.cutShort, result.failure]).toEqual([1, 1, undefined])
+  expect([result.runs, result.cutShort, result.failure]).toEqual([3, 3, undefined])
   expect(stormText({ batches: [result] })).toMatch(/'rumour' messages multiply.*quorate run/)
   const replayed = new Experiment(planOf(result.storm?.scenario as Scenario)).complete()
   expect(replayed.report(0)).toMatchObject({

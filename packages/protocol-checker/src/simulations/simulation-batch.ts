@@ -25,6 +25,7 @@ import {
 import { atLeast } from '@quorate/simulator/sweep-rows/rates'
 import { type PropertyBehaviour, SpecificationProbe } from '../remarks/specification-probe.ts'
 import { AimedRuns } from './aimed-runs.ts'
+import { PartitionRuns } from './partition-runs.ts'
 import { PromisedProgress } from './promised-progress.ts'
 import { addRefusals, type RefusedRuns, refusedRun } from './refused-runs.ts'
 import { drawScenario, type SimulationSubject } from './scenarios.ts'
@@ -78,6 +79,7 @@ export interface SimulationResult {
   /** For a chain with a state: how many were applied, and what became of each drawn text. */
   readonly transactions: { readonly applied: number; readonly outcomes: readonly DrawnOutcome[] }
   readonly failure?: FailedRun
+  /** The first run that was given up. The batch goes on after it. */
   readonly storm?: MessageStorm
   readonly refused?: RefusedRuns
 }
@@ -93,6 +95,8 @@ const maxRunWork = 150_000
 const stormEventsPerNode = 15_000
 /** A run that is cut short with this many messages in flight has sent far more than it has handled. */
 const stormMessages = 50_000
+/** The events of a storm are slow, since the nodes' states grow with it. This extra work keeps a batch to a few storms. */
+const stormWork = 20_000
 const eventsPerSlice = 2_000
 /** A property that may fail by chance is violated once its failures are less likely than this. */
 const significance = 1e-4
@@ -109,9 +113,10 @@ export class SimulationBatch {
   readonly #parameters: { [name: string]: number[] } = {}
   /** The violations so far of the properties that may fail by chance. */
   readonly #violations: { readonly name: string; readonly isGuessed: boolean }[] = []
-  readonly #aimed: AimedRuns
-  readonly #aimedScenarios: Iterator<Scenario, undefined>
-  /** The work at which the aimed runs began. Undefined before that. */
+  readonly #aimed: readonly (AimedRuns | PartitionRuns)[]
+  /** The kinds of aimed runs that are not over, each with the work that it may take. */
+  readonly #stages: { readonly scenarios: Iterator<Scenario, undefined>; readonly work: number }[]
+  /** The work at which the first of these stages began. Undefined before that. */
   #workBeforeAimed: number | undefined
   readonly #transactions = new DrawnTransactions()
   #applied = 0
@@ -136,8 +141,14 @@ export class SimulationBatch {
 
   constructor(task: SimulationTask) {
     this.#task = task
-    this.#aimed = new AimedRuns(task, (error) => this.#noteRefusal(error))
-    this.#aimedScenarios = this.#aimed.scenarios(task.first)
+    this.#aimed = [
+      new AimedRuns(task, (error) => this.#noteRefusal(error)),
+      new PartitionRuns(task),
+    ]
+    this.#stages = this.#aimed.map((runs) => ({
+      scenarios: runs.scenarios(task.first),
+      work: runs.share * task.work,
+    }))
   }
 
   /** Does a few milliseconds of work. Returns whether the batch is over. */
@@ -154,7 +165,6 @@ export class SimulationBatch {
     else {
       const control = this.#promised.controls.shift()
       if (control) this.#stop(control, true)
-      else if (this.#storm) return true
       else if (this.#totalWork >= this.#task.work) return !this.#beginAimed()
       else this.#begin(() => drawScenario(this.#task, this.#task.first + this.#drawn++))
     }
@@ -182,17 +192,25 @@ export class SimulationBatch {
   }
 
   get #totalWork(): number {
-    const { runs, events } = this.#aimed.pilots
-    return this.#work + this.#promised.events + runs * aimedSetupWork + events
+    return this.#aimed.reduce(
+      (work, { pilots }) => work + pilots.runs * aimedSetupWork + pilots.events,
+      this.#work + this.#promised.events,
+    )
   }
 
   /** Returns false if the aimed runs are over. */
   #beginAimed(): boolean {
+    const [stage] = this.#stages
+    if (!stage) return false
     this.#workBeforeAimed ??= this.#totalWork
-    if (this.#totalWork - this.#workBeforeAimed >= this.#aimed.share * this.#task.work) return false
-    const { value: scenario } = this.#aimedScenarios.next()
+    const hasWorkLeft = this.#totalWork - this.#workBeforeAimed < stage.work
+    const scenario = hasWorkLeft ? stage.scenarios.next().value : undefined
     if (scenario) this.#begin(() => scenario, aimedSetupWork)
-    return scenario !== undefined
+    else {
+      this.#stages.shift()
+      this.#workBeforeAimed = undefined
+    }
+    return true
   }
 
   #begin(scenario: () => Scenario, work = setupWork): void {
@@ -255,7 +273,7 @@ export class SimulationBatch {
       this.#undecided += 1
     this.#judge(experiment, report)
     if (this.#failure) return
-    if (isCutShort) this.#storm = this.#stormIn(experiment)
+    if (isCutShort) this.#noteStorm(this.#stormIn(experiment))
     else if (!mainViolation(report.properties) && !this.#decidePace(experiment, report))
       this.#extendIfStalled(experiment, report)
   }
@@ -295,6 +313,11 @@ export class SimulationBatch {
   #noteProgress({ plan, world: simulator, decisions }: Experiment): void {
     if (decisions !== this.#progress.decisions || simulator.nowMicros < faultsEndOf(plan))
       this.#progress = { decisions, events: simulator.trace.length }
+  }
+
+  #noteStorm(storm: MessageStorm | undefined): void {
+    if (storm) this.#work += stormWork
+    this.#storm ??= storm
   }
 
   #stormIn(experiment: Experiment): MessageStorm | undefined {
