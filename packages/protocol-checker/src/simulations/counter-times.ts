@@ -10,6 +10,8 @@ export interface Reached {
 /** Reads a counter in a value: a number, or the size of a collection. */
 type Counter = (value: unknown) => number
 
+type Fields = NonNullable<Type<unknown>['fields']>
+
 const eventsPerSlice = 100
 
 /**
@@ -24,7 +26,7 @@ export function counterTimes(
   maxEvents: number,
 ): { readonly counters: readonly (readonly Reached[])[]; readonly events: number } {
   const plan = planOf(scenario)
-  const counters = countersIn(plan.protocol.node.schema.state).map((read) => ({
+  const counters = countersIn(plan.protocol.node.state.fields, []).map((read) => ({
     read,
     reached: [] as Reached[],
   }))
@@ -50,18 +52,21 @@ function growsInSteps(reached: readonly Reached[]): boolean {
   return new Set(reached.map(({ atMicros }) => atMicros)).size > 2
 }
 
-function countersIn(fields: { readonly [name: string]: Type<unknown> }): Counter[] {
+/** @param outer the types that contain these fields, so that a recursive type is entered only once */
+function countersIn(fields: Fields, outer: readonly Type<unknown>[]): Counter[] {
   return Object.entries(fields).flatMap(([name, type]) =>
-    countersOf(type).map((read) => (value: unknown) => {
+    countersOf(type, outer).map((read) => (value: unknown) => {
       const field = (value as { readonly [name: string]: unknown })[name]
       return field === undefined ? 0 : read(field)
     }),
   )
 }
 
-function countersOf({ name, fields, present, element, keys }: Type<unknown>): Counter[] {
+function countersOf(type: Type<unknown>, outer: readonly Type<unknown>[]): Counter[] {
+  const { name, fields = {}, present, element, keys } = type
   if (name === 'natural' || name === 'int') return [(value) => value as number]
   if (keys) return [(value) => (value as ReadonlySet<unknown>).size]
   if (element) return [(value) => (value as readonly unknown[]).length]
-  return present ? countersOf(present) : countersIn(fields ?? {})
+  if (outer.includes(type)) return []
+  return present ? countersOf(present, outer) : countersIn(fields, [...outer, type])
 }

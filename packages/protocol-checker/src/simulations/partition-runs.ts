@@ -11,6 +11,7 @@ import { type Plan, planOf, type Scenario, ScenarioError } from '@quorate/simula
 import { counterTimes, type Reached } from './counter-times.ts'
 import {
   givenSettings,
+  mayPartition,
   plainSettings,
   type SimulationSubject,
   withOtherValues,
@@ -20,8 +21,9 @@ import {
 const aimsPerPilot = 4
 /** The protocol is taken to have no counters after this many pilot runs in a row without one. */
 const maxFruitlessPilots = 3
-/** A run takes too long to reach a higher boundary. */
+/** A number needs another byte at 256. A run takes too long to reach a higher boundary. */
 const maxBoundary = 256
+const highBoundaryShare = 0.4
 /** The nodes pass smaller numbers while they are still starting. */
 const minBoundary = 5
 /** A partition begins when a counter is at most this far from the boundary. */
@@ -62,7 +64,11 @@ export class PartitionRuns {
         }
         // A minority of two nodes can do more than a single node.
         const nodes = random.bernoulli(0.5) ? Math.max(...sizes) : random.pick(sizes)
-        for (const scenario of this.#aroundBoundary(this.#plan(given, nodes, random), random)) {
+        const plan = this.#plan(given, nodes, random)
+        // The pilot run for a high boundary takes so much work that only the first leaves some for its runs.
+        const isHigh = index === first && random.bernoulli(highBoundaryShare)
+        const boundary = isHigh ? maxBoundary : drawBoundary(plan, random)
+        for (const scenario of this.#aroundBoundary(plan, boundary, random)) {
           fruitless = 0
           yield scenario
         }
@@ -83,8 +89,7 @@ export class PartitionRuns {
     return planOf(random.bernoulli(0.5) ? withOtherValues(plain, this.#subject, random) : plain)
   }
 
-  *#aroundBoundary(plan: Plan, random: Random): Generator<Scenario> {
-    const boundary = drawBoundary(plan, random)
+  *#aroundBoundary(plan: Plan, boundary: number, random: Random): Generator<Scenario> {
     const highest = boundary + maxDistance + 1
     const pilot = { ...plan.scenario, for: formatDuration(highest * partitionMicrosOf(plan)) }
     const { counters, events } = counterTimes(pilot, highest, highest * pilotEventsPerCount)
@@ -98,10 +103,7 @@ export class PartitionRuns {
 
 /** A single decision has no long run, and the deep search tries its partitions and duplicates. */
 function needsPartitionRuns(protocol: Protocol): boolean {
-  const { shape, synchrony, longestOutageMicros } = protocol
-  const mayBePartitioned =
-    channelFaultsOf(protocol).lose && synchrony !== 'synchronous' && !longestOutageMicros
-  return mayBePartitioned && shape !== 'decision'
+  return mayPartition(protocol) && protocol.shape !== 'decision'
 }
 
 /** Long enough for the nodes on one side to replace their leader, and to decide something. */
@@ -109,14 +111,13 @@ function partitionMicrosOf(plan: Plan): Micros {
   return plan.protocol.shape === 'chain' ? 12 * (blockIntervalOf(plan) ?? 1_000_000) : 4_000_000
 }
 
-/** A number gets another digit at 10 and another byte at 256. A count among the parameters may end a batch or a snapshot. */
+/** A number gets another digit at 10. A count among the parameters may end a batch or a snapshot. */
 function drawBoundary({ protocol, parameters }: Plan, random: Random): number {
   const counts = Object.entries(protocol.node.schema.parameters)
     .flatMap(([name, declaration]) => (isCount(declaration) ? (parameters[name] ?? []) : []))
     .filter((count) => count > 0 && count <= maxBoundary)
     .map((count) => count * Math.ceil(minBoundary / count))
-  if (counts.length > 0 && random.bernoulli(0.4)) return random.pick(counts)
-  return random.bernoulli(0.15) ? maxBoundary : 10
+  return counts.length > 0 && random.bernoulli(0.5) ? random.pick(counts) : 10
 }
 
 /**

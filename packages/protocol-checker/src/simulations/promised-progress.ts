@@ -8,6 +8,7 @@ import {
 } from '@quorate/protocol-api/system-model/node-faults'
 import { Experiment, type Plan, planOf } from '@quorate/simulator/experiments'
 import { hasLostWithSender } from '@quorate/simulator/experiments/verdict/lost-with-sender'
+import { missingVoters } from '@quorate/simulator/experiments/verdict/missing-voters'
 
 /** Enough to see whether a cluster gets going. */
 const controlEvents = 20_000
@@ -43,6 +44,7 @@ export class PromisedProgress {
     const absent = simulator.hosts.filter(({ node, self }) => !node || byzantine.has(self))
     const missing = absent.map(({ self }) => self)
     if (assumptionBrokenBy(protocol, nodes, missing, plan.parameters)) return false
+    if (missingVoters(simulator, missing)) return false
     const { eventually } = protocol
     const models = crashModelsOf(protocol, nodes)
     const isPromised =

@@ -19,6 +19,7 @@ import { smallCounts } from '@quorate/protocol-api/worlds/small-counts'
 import { drawValuesToTry } from '@quorate/protocol-api/worlds/values-to-try'
 import { variantNamed } from '@quorate/protocols'
 import { planOf, type Scenario, withDrawnSettings } from '@quorate/simulator/experiments'
+import { getsMembershipEpisodes, membershipEpisode } from './membership-episode.ts'
 
 /** What all simulations of a check have in common. */
 export interface SimulationSubject {
@@ -41,6 +42,8 @@ const runsPerSeed = 1_000_000
 const maxSeeds = 4000
 /** One run in this many has nodes that stay down. */
 const outageEvery = 5
+/** If the members can change, one run in this many changes them around an election. */
+const membershipEvery = 5
 
 /**
  * Draws the scenario of a check's simulation with this index. The first is a plain run, the second a long one, and most
@@ -115,8 +118,19 @@ function withLoadOrFaults(
   random: Random,
 ): Scenario {
   if (index < 2) return { ...given, ...plainSettings(protocol, given, index === 1) }
+  if (index % membershipEvery === 2 && getsMembershipEpisodes(protocol) && mayPartition(protocol)) {
+    const nodes = random.pick(new ClusterSizes(protocol, given.nodes).simulated)
+    const plain = { ...given, ...plainSettings(protocol, given, false), nodes }
+    return { ...plain, ...membershipEpisode(protocol, random) }
+  }
   const hasOutage = index % outageEvery === outageEvery - 1
   return hasOutage ? withOutage(given, protocol, random) : withChaos(given, protocol, random)
+}
+
+/** Whether the protocol tolerates a partition of any length. */
+export function mayPartition(protocol: Protocol): boolean {
+  const { synchrony, longestOutageMicros } = protocol
+  return channelFaultsOf(protocol).lose && synchrony !== 'synchronous' && !longestOutageMicros
 }
 
 /** A protocol with both standard commands and its own gets the clients of the latter in one run of three. */
@@ -170,7 +184,7 @@ function largerSize(protocol: Protocol, given: Scenario, moreNodes: number): num
 }
 
 export function withChaos(given: Scenario, protocol: Protocol, random: Random): Scenario {
-  const { requests, synchrony, defaultParameters } = protocol
+  const { requests, synchrony, family, defaultParameters } = protocol
   const usesPayments = !given.workload && requests.pay && random.bernoulli(0.5)
   const chaos = { ...given, chaos: true, ...(usesPayments && { workload: 'payments' }) }
   // Fixed rounds or slots cannot suit every network.
@@ -188,6 +202,8 @@ export function withChaos(given: Scenario, protocol: Protocol, random: Random): 
     ...(!isPaced && { thinkTime: `${thinkMs}ms`, clients: random.pick([2, 3, 5]) }),
     ...(requests.read && random.bernoulli(0.5) && { variedRequests: true }),
     ...(changesMembers && { membershipChanges: true }),
+    // A smaller configuration may not tolerate the Byzantine nodes that chaos draws for the whole cluster.
+    ...(changesMembers && requests.configure && family === 'byzantine' && { byzantine: [] }),
     ...drawn,
   }
 }

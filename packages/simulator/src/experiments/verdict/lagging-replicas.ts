@@ -71,10 +71,26 @@ export class LaggingReplicas {
       const sinceMicros = this.#committedMicros[node] as Micros
       const micros = this.#busyNowMicros() - sinceMicros
       const isMember = index > 0 && (this.#heardMicros[node] as Micros) > sinceMicros + micros / 2
-      if (isMember && index < this.#highestIndex && micros > (longest?.micros ?? 0))
+      if (
+        isMember &&
+        !this.#isRemoved(node) &&
+        index < this.#highestIndex &&
+        micros > (longest?.micros ?? 0)
+      )
         longest = { node, index, micros }
     }
     return longest
+  }
+
+  /** A protocol may change its members by itself. A replica that has committed everything knows who they are. */
+  #isRemoved(node: NodeId): boolean {
+    const { protocol } = this.#simulator.options
+    return [...this.#simulator.correct()].some(([id, replica]) => {
+      const members = this.#indexes[id] === this.#highestIndex && protocol.membershipOf?.(replica)
+      return (
+        members && ![...members.voters, ...members.oldVoters, ...members.learners].includes(node)
+      )
+    })
   }
 
   #delivered(to: NodeId, from: NodeId): void {

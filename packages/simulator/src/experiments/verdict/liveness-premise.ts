@@ -5,6 +5,7 @@ import type { Simulator } from '../../simulation/simulator.ts'
 import type { Step } from '../../simulation/steps/step.ts'
 import { excessStakeOf } from '../plan/faulty-stake.ts'
 import type { Plan } from '../plan/plan.ts'
+import { missingVoters } from './missing-voters.ts'
 
 /** Checks the premise of liveness. Returns why progress cannot be required now, or undefined if it can. */
 export function obstacleOf(
@@ -43,6 +44,11 @@ export function obstacleOf(
   if (!plan.stakes && !mines && faulty.length > maximum) {
     return `${faulty.length} of ${plan.nodes} nodes are down or faulty, and ${plan.protocol.title} guarantees progress with at most ${maximum}`
   }
+  const ofVoters = missingVoters(
+    simulator,
+    faulty.map(({ self }) => self),
+  )
+  if (ofVoters) return ofVoters
   if (plan.synchrony.kind === 'asynchronous' && plan.protocol.synchrony !== 'asynchronous') {
     return `${plan.protocol.title} guarantees progress only once the network is timely`
   }
