@@ -37,14 +37,17 @@ const pilotEventsPerCount = 60
 export class PartitionRuns {
   /** The number of pilot runs so far, and of their events. */
   readonly pilots = { runs: 0, events: 0 }
-  /** Their work, relative to that of the chaos runs. */
-  readonly share = 0.4
   readonly #subject: SimulationSubject
   readonly #protocol: Protocol
 
   constructor(subject: SimulationSubject) {
     this.#subject = subject
     this.#protocol = variantNamed(subject.protocol).protocol
+  }
+
+  /** Their work, relative to that of the chaos runs. Logs get more, since most batches and snapshots are theirs. */
+  get share(): number {
+    return this.#protocol.shape === 'log' ? 0.4 : 0.2
   }
 
   /** @param first the index of the first simulation, which gives the seeds */
@@ -62,6 +65,8 @@ export class PartitionRuns {
           const nodes = sizes.find((one) => one % 2 === 0 && one > 2) ?? Math.max(...sizes)
           yield splitWithDuplicates(this.#plan(given, nodes, random), random)
         }
+        // A chain's steps get slower with its height, and its chaos runs already fork at many heights.
+        if (this.#protocol.shape === 'chain') return
         // A minority of two nodes can do more than a single node.
         const nodes = random.bernoulli(0.5) ? Math.max(...sizes) : random.pick(sizes)
         const plan = this.#plan(given, nodes, random)
