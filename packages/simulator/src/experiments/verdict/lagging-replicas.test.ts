@@ -13,7 +13,12 @@ interface Follower {
 function lagSecondsOf({ indexAt, getsMessages = true, gapSeconds = 1 }: Follower): number {
   const deliveryListeners: ((to: number, from: number) => void)[] = []
   const correct = () => new Map([0, 1].map((node) => [node, {}]))
-  const simulator = { options: { nodes: 2 }, nowMicros: 0, deliveryListeners, correct }
+  const simulator = {
+    options: { nodes: 2, protocol: {} },
+    nowMicros: 0,
+    deliveryListeners,
+    correct,
+  }
   const replicas = new LaggingReplicas(simulator as unknown as Simulator)
   replicas.restart()
   for (let index = 1; index <= 100; index++) {
