@@ -1,3 +1,4 @@
+import { maxOf } from '@quorate/primitives/long-lists'
 import { Random } from '@quorate/primitives/random'
 import type { Micros, NodeId, Protocol } from '@quorate/protocol-api'
 import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
@@ -62,13 +63,13 @@ export class PartitionRuns {
         const random = new Random(given.seed).split('partitions')
         if (index === first && channelFaultsOf(this.#protocol).duplicate) {
           // In an even cluster, both halves are as near to a quorum as they can be.
-          const nodes = sizes.find((one) => one % 2 === 0 && one > 2) ?? Math.max(...sizes)
+          const nodes = sizes.find((one) => one % 2 === 0 && one > 2) ?? maxOf(sizes)
           yield splitWithDuplicates(this.#plan(given, nodes, random), random)
         }
         // A chain's steps get slower with its height, and its chaos runs already fork at many heights.
         if (this.#protocol.shape === 'chain') return
         // A minority of two nodes can do more than a single node.
-        const nodes = random.bernoulli(0.5) ? Math.max(...sizes) : random.pick(sizes)
+        const nodes = random.bernoulli(0.5) ? maxOf(sizes) : random.pick(sizes)
         const plan = this.#plan(given, nodes, random)
         // The pilot run for a high boundary takes so much work that only the first leaves some for its runs.
         const isHigh = index === first && random.bernoulli(highBoundaryShare)
