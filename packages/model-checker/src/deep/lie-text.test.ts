@@ -35,3 +35,24 @@ test('a signature is called invalid only if the receiver has found that', () => 
     `${change}, and the message has an invalid signature`,
   )
 })
+
+test('a long value is outlined, down to the part that differs', () => {
+  const votes = truth.votes.toReversed()
+  expect(textOf('votes', votes)).toMatch(
+    /^replaces votes \(element 0: \(body \(value 'a'\), proof 0101.* → element 0: \(body \(value 'a'\), proof 0202/,
+  )
+})
+
+test('a certificate with another number is said to keep the signatures in its list', () => {
+  const wrapper = struct({ certificate: type }) as Type<unknown>
+  const parts = partsOf(wrapper, { certificate: truth }).filter(({ value }) => value === 1)
+  const lie = {
+    message: { certificate: { ...truth, round: 2 } },
+    changes: [{ verb: 'changes', parts, value: 2 }],
+  }
+  const signerOf = (one: Uint8Array) => (one.length === 12 ? one[0] : undefined)
+  const change = 'changes certificate.round (1 → 2)'
+  expect(lieText(lie, wrapper, signerOf)).toBe(
+    `${change}, but keeps the old signatures of node 1 and node 2`,
+  )
+})

@@ -4,7 +4,7 @@ import type { Lie, PartChange } from '@quorate/protocol-api/lies/changes'
 import { type Part, partsOf } from '@quorate/protocol-api/lies/parts'
 import { listText } from '@quorate/protocol-api/text/caption-text'
 
-/** A longer value is not repeated, since the step that delivers the lie shows the whole message. */
+/** A longer value is only outlined, since the step that delivers the lie shows the whole message. */
 const maxValueLength = 60
 
 /**
@@ -28,20 +28,51 @@ export function lieText(
   return `${text}, but keeps the old signature${names.length > 1 ? 's' : ''} of ${listText(names)}`
 }
 
-/** Whether a changed part is inside the record that has the other part as a field. */
+/** Whether a changed part is inside the record that has the other part as a field, or in its list of signatures. */
 function isBeside(changed: Part, { path }: Part): boolean {
+  const isInside = (record: Part['path']) =>
+    changed.path.length > record.length && record.every((key, i) => changed.path[i] === key)
+  const list = path.slice(
+    0,
+    Math.max(
+      0,
+      path.findLastIndex((key) => typeof key === 'number'),
+    ),
+  )
+  if (
+    list.length > 1 &&
+    isInside(list.slice(0, -1)) &&
+    changed.path[list.length - 1] !== list.at(-1)
+  )
+    return true
   const isField = typeof path.at(-1) === 'string' && path.join() !== changed.path.join()
-  return isField && path.slice(0, -1).every((key, i) => changed.path[i] === key)
+  return isField && isInside(path.slice(0, -1))
 }
 
 function changeText({ verb, parts, value }: PartChange): string {
   const [{ name, type, value: old }] = parts as [Part]
   const what = `${verb} ${name || 'the kind'}${parts.length > 1 ? ' and its copies' : ''}`
   const views = [type.view(old), type.view(value)]
-  const whole = views.map(viewText)
-  const isShort = name !== '' && whole.every(({ length }) => length <= maxValueLength)
-  const [before, after] = isShort ? whole : views.map(outlineOf)
-  return before === after ? what : `${what} (${before} → ${after})`
+  const isShort = name !== '' && views.every((one) => viewText(one).length <= maxValueLength)
+  const [before, after] = isShort
+    ? views.map(viewText)
+    : name === ''
+      ? views.map(kindOf)
+      : differenceOf(views)
+  return `${what} (${before} → ${after})`
+}
+
+/** The outlines of two long values. If those read the same, the first elements or fields that differ. */
+function differenceOf(views: readonly View[]): string[] {
+  const outlines = views.map(outlineOf)
+  const [left, right] = views as { readonly [key: string]: View }[]
+  if (outlines[0] !== outlines[1] || typeof left !== 'object') return outlines
+  const key = Object.keys(left ?? {}).find(
+    (one) => JSON.stringify(left[one]) !== JSON.stringify(right?.[one]),
+  )
+  if (key === undefined) return outlines
+  const label = Array.isArray(left) ? `element ${key}` : key
+  return differenceOf([left[key], right?.[key]] as View[]).map((text) => `${label}: ${text}`)
 }
 
 function viewText(view: View): string {
@@ -53,10 +84,12 @@ function viewText(view: View): string {
   return `(${fields.join(', ')})`
 }
 
-/** The length of a list, or the kind of a record. */
+/** A value with the length of each list instead of its elements. */
 function outlineOf(view: View): string {
   if (typeof view !== 'object' || view === null) return viewText(view)
   if (Array.isArray(view)) return `length ${view.length}`
-  const { kind } = view as { readonly kind?: View }
-  return typeof kind === 'string' ? kind : '…'
+  const fields = Object.entries(view).map(([name, one]) => `${name} ${outlineOf(one)}`)
+  return `(${fields.join(', ')})`
 }
+
+const kindOf = (view: View) => String((view as { readonly kind?: View }).kind)

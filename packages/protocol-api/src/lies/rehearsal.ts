@@ -26,6 +26,7 @@ export function rehearse(
   const real = receiver.host
   const digests: Uint8Array[] = []
   const rejected: Rehearsal['rejected'][number][] = []
+  const ownSignature = noBytes()
   let hasActed = false
   const act = () => {
     hasActed = true
@@ -61,7 +62,7 @@ export function rehearse(
     stopMining: act,
     setTimer() {},
     cancelTimer() {},
-    sign: noBytes,
+    sign: () => ownSignature,
     verifyWork: (id, nBits) => real.verifyWork(id, nBits),
     hash(bytes) {
       const digest = cryptography.hash(bytes)
@@ -70,7 +71,9 @@ export function rehearse(
     },
     verify(signer, bytes, signature) {
       const isValid = cryptography.verify(signer, bytes, signature)
-      if (!isValid) rejected.push({ signer, bytes: bytes.slice(), signature })
+      // The receiver may check its own vote, which has no real signature here.
+      if (!isValid && signature !== ownSignature)
+        rejected.push({ signer, bytes: bytes.slice(), signature })
       return isValid
     },
   }
