@@ -98,8 +98,8 @@ for (const seeds of [30, 100])
         const { options, naive } = randomSystem(seed)
         const random = new Random(seed)
         const runner = new Runner(searchSetupOf(options))
-        const rounds = new Rounds(runner, random, 1, () => {})
-        for (const style of strategyOf(runner.setup, 0, random).styles) {
+        const rounds = new Rounds(runner, random, {}, () => {})
+        for (const style of strategyOf(runner, undefined, 0, random).styles) {
           const run = runner.initial.copy()
           rounds.continue(run, 12, style, () => {})
           const half = shrunk(runner, run, ({ depth }) => 2 * depth >= run.depth)

@@ -11,9 +11,11 @@ import { nodesServing, nodesServingClients, scopeOf, type WorldScope } from './w
 export function worldText(protocol: Protocol, world: CheckWorld): string {
   const scope = scopeOf(protocol, world)
   const { instantDisk: _, commandsPerKind: __, ...conditions } = scope.conditions
-  const { lies, depth, states } = world.bounds ?? {}
+  const { lies, membershipChanges, repeats, depth, states } = world.bounds ?? {}
   const limits = [
     ...boundText(lies, 'lie'),
+    ...boundText(membershipChanges, 'membership change'),
+    ...boundText(repeats, 'repeated request'),
     ...boundText(depth, 'event'),
     ...boundText(states, 'state'),
   ]

@@ -10,9 +10,11 @@ import { SeenSignatures } from '../states/forgery.ts'
 import { Recipients } from '../states/recipients.ts'
 import { StateSpace } from '../states/state-space.ts'
 import { envelopeView } from '../states/step-view.ts'
+import type { Visitor } from '../states/visitor.ts'
 import type { ActorStates } from '../world/actor-states.ts'
 import type { HistoryVariable } from '../world/history.ts'
 import { describeStep, type Step, type StepEffects } from '../world/step.ts'
+import { ExtraRequestCheck } from './extra-request-check.ts'
 
 /** A replayed step, its effects, and the state after it. */
 export interface ReplayedStep<N extends AnyNode> extends StepEffects {
@@ -98,12 +100,16 @@ export function takeSteps<N extends AnyNode>(
   let state = initialState(space)
   const opening = nodesIn(setup.nodes, space, state)
   const signatures = new SeenSignatures(setup)
+  const extras = new ExtraRequestCheck(setup)
   const steps = path.map((step): ReplayedStep<N> => {
     signatures.addSent(space.inFlight(state))
     const { next, ...effects } =
       step.kind === 'lie'
         ? lieTransition(setup, space, state, step, signatures)
-        : transitionOf(space, state, step)
+        : step.kind === 'propose' && step.encoded !== undefined
+          ? extraTransition(setup, space, state, step, extras)
+          : transitionOf(space, state, step)
+    extras.note(effects)
     state = next
     const nodes = nodesIn(setup.nodes, space, state)
     const time = timeIn(setup, situationOf(setup, space, state).locals)
@@ -171,13 +177,14 @@ function transitionOf<N extends AnyNode>(
   space: StateSpace<N>,
   state: number,
   step: Step,
+  expand = (visitor: Visitor): unknown => space.expand(state, visitor),
 ): Transition {
   const wanted = JSON.stringify(step)
   const found: Transition[] = []
   const note = (next: number, thrown: string | undefined): void => {
     if (JSON.stringify(space.step()) === wanted) found.push({ next, thrown, ...space.effects() })
   }
-  space.expand(state, {
+  expand({
     reached: (next) => note(next, undefined),
     threw: (message) => note(state, message),
   })
@@ -187,6 +194,20 @@ function transitionOf<N extends AnyNode>(
     throw new RangeError(`two different messages look like this: ${describeStep(step)}`)
   }
   return first
+}
+
+function extraTransition<N extends AnyNode>(
+  setup: SearchSetup<N>,
+  space: StateSpace<N>,
+  state: number,
+  { encoded, ...step }: Extract<Step, { readonly kind: 'propose' }>,
+  extras: ExtraRequestCheck<N>,
+): Transition {
+  const slot = step.copy === 'second' ? setup.twins.secondOf(step.node) : step.node
+  const event = extras.eventOf(step.request, encoded as string)
+  if (event === undefined || !setup.nodes[slot]?.isUp(space.local(state, slot)))
+    throw new ImpossibleStep(`cannot happen: ${describeStep(step)}`)
+  return transitionOf(space, state, step, (visitor) => space.request(state, visitor, slot, event))
 }
 
 function lieTransition<N extends AnyNode>(

@@ -21,7 +21,7 @@ const fields: { readonly [Kind in Step['kind']]: readonly [required: Fields, opt
   lose: [envelope, { copy, withSender: { type: 'boolean' } }],
   duplicate: [envelope, { copy }],
   timeout: [{ node: natural, timer: text }, { copy, drawn }],
-  propose: [{ node: natural, place: natural, command: anyView }, { request, copy, drawn }],
+  propose: [{ node: natural, place: natural, command: anyView }, { request, encoded: text, copy, drawn }],
   mine: [{ node: natural }, { copy, drawn }],
   sync: [{ node: natural }, { copy, drawn }],
   restart: [{ node: natural }, { copy, drawn }],

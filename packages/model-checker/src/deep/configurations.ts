@@ -3,6 +3,7 @@ import type {
   AnyNodeClass,
   FieldObject,
   NodeId,
+  Protocol,
   Random,
   Type,
 } from '@quorate/protocol-api'
@@ -16,51 +17,92 @@ type Members = number
 type Reader = (value: unknown) => Iterable<NodeId> | undefined
 
 /**
- * The sets of nodes that the nodes have on disk. Such a set is nearly always a configuration: the voters, or the
- * replicas that are in sync. Quorums are then taken from it, and not from the whole cluster. A configuration inside a
- * log is not seen.
+ * The sets of nodes from which each node takes its quorums. They are the voters of the protocol's `membershipOf`.
+ * Without that function, they are the sets of nodes on disk, since such a set is nearly always a configuration: the
+ * voters, or the replicas that are in sync.
  */
 export class Configurations<N extends AnyNode> {
   readonly #setup: SearchSetup<N>
-  readonly #readers: readonly Reader[]
+  readonly #setsOf: (node: N) => readonly (Iterable<NodeId> | undefined)[]
   /** By slot, and by the id of the node's fields. */
   readonly #known: Map<number, readonly Members[]>[]
 
-  constructor(setup: SearchSetup<N>) {
+  constructor(setup: SearchSetup<N>, protocol: Protocol<N> | undefined) {
+    const readers = storedSetsOf(setup.nodeClass)
     this.#setup = setup
-    this.#readers = storedSetsOf(setup.nodeClass)
+    this.#setsOf = (node) => {
+      const membership = protocol?.membershipOf?.(node)
+      return membership
+        ? [membership.voters, membership.oldVoters]
+        : readers.map((read) => read(node))
+    }
     this.#known = setup.nodes.map(() => new Map())
   }
 
-  /** One set for each such field. It is empty if the node has stored none yet. A node that is down has no sets. */
+  /** The sets in a fixed order, some of which may be empty. A node that is down has no sets. */
   at(run: Run, slot: number): readonly Members[] {
     const node = this.#setup.nodes[slot] as SearchSetup<N>['nodes'][number]
-    const fields = node.fieldsOf(run.locals[slot] as number)
+    const local = run.locals[slot] as number
+    const fields = node.fieldsOf(local)
     if (fields < 0) return []
     const known = this.#known[slot] as Map<number, readonly Members[]>
     let sets = known.get(fields)
     if (!sets) {
-      sets = this.#readers.map((read) => bitsOf(read(node.fieldsAt(fields)) ?? []))
+      sets = this.#setsOf(node.node(local) as N).map((set) => bitsOf(set ?? []))
       known.set(fields, sets)
     }
     return sets
   }
 
-  /**
-   * A smallest majority of a node's configuration, which includes that node. It may be far smaller than a majority
-   * of the cluster. Undefined if the node is in no configuration that it has stored.
-   */
-  drawQuorum(run: Run, node: NodeId, random: Random): Members | undefined {
+  /** One of a node's sets, or the whole cluster if it has none. */
+  drawMembers(run: Run, slot: number, random: Random): readonly NodeId[] {
     const { nodes } = this.#setup.world
-    const sets = this.at(run, node).filter((members) => members & (1 << node))
-    if (sets.length === 0) return undefined
-    const members = random.pick(sets)
-    const others = random.shuffle(nodes.filter((one) => one !== node && members & (1 << one)))
-    return bitsOf([node, ...others.slice(0, sizeOf(members) >> 1)])
+    const sets = this.at(run, slot).filter((members) => members !== 0)
+    const members = sets.length > 0 ? random.pick(sets) : bitsOf(nodes)
+    return nodes.filter((node) => members & (1 << node))
+  }
+
+  /**
+   * A node and as few others as make a quorum of its configuration. That may be far fewer than a quorum of the
+   * cluster. In a joint configuration, it is a quorum of one set or of both.
+   */
+  drawQuorum(run: Run, slot: number, random: Random): Members {
+    const self = this.#setup.twins.nodeAt(slot)
+    const sets = this.at(run, slot).filter((members) => members !== 0)
+    const order = random.shuffle([...this.#setup.world.nodes])
+    const wanted =
+      sets.length > 1 && random.bernoulli(0.5)
+        ? sets
+        : [bitsOf(this.drawMembers(run, slot, random))]
+    const share = this.#setup.byzantine.nodes.length > 0 ? 2 / 3 : 1 / 2
+    let quorum = 1 << self
+    for (const members of wanted) {
+      // A node that has been removed may wrongly count itself.
+      const own = members & (1 << self) || random.bernoulli(0.5) ? 0 : 1
+      for (const node of order)
+        if (own + sizeOf(quorum & members) <= share * sizeOf(members))
+          quorum |= members & (1 << node)
+    }
+    return (quorum & ~(1 << self)) | (1 << slot)
   }
 }
 
-export function hasConfigurations(nodeClass: Pick<AnyNodeClass, 'state'>): boolean {
+/** Undefined if no node's quorums can differ from those of the cluster, or if a round cannot leave nodes out. */
+export function configurationsIn<N extends AnyNode>(
+  setup: SearchSetup<N>,
+  protocol: Protocol<N> | undefined,
+): Configurations<N> | undefined {
+  const { bounds, commands, byzantine, nodeClass, timing } = setup
+  const listsChanges = commands.some((one) => 'kind' in one && one.kind === 'other')
+  const mayDiffer =
+    Boolean(bounds.membershipChanges) ||
+    (byzantine.nodes.length === 0 &&
+      (protocol?.membershipOf ? listsChanges : hasStoredSets(nodeClass)))
+  return mayDiffer && timing !== 'lockstep' ? new Configurations(setup, protocol) : undefined
+}
+
+/** Whether the nodes keep sets of nodes on disk, which may change without a request. */
+export function hasStoredSets(nodeClass: Pick<AnyNodeClass, 'state'>): boolean {
   // Raft keeps its configuration in its log. Its stored sets are those of its snapshot, and may be long outdated.
   return !extendsBuiltIn(nodeClass) && storedSetsOf(nodeClass).length > 0
 }

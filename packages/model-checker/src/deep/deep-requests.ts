@@ -29,21 +29,6 @@ export function conflictingRequests(
     : [...writes.slice(0, Math.min(5, 2 + growth)), retry]
 }
 
-/** Two changes to random sets of voters. */
-export function membershipChanges(
-  protocol: Protocol,
-  nodes: number,
-  random: Random,
-): WorldCommand[] {
-  return [0, 1].map(() => {
-    const shuffled = random.shuffle(Array.from({ length: nodes }, (_, id) => id))
-    const voters = shuffled
-      .slice(0, 1 + random.below(nodes - 1))
-      .sort((left, right) => left - right)
-    return spelledOut(protocol, protocol.requests.configure?.(voters, []))
-  })
-}
-
 /** The clients of a log send a second request after the first, retry, and use every kind of request. */
 export function sessionRequests(
   protocol: Protocol,

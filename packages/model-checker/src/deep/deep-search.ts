@@ -71,9 +71,6 @@ export interface DeepSearchResult extends ExplorationResult {
 /** For a world that is too large for a quick exhaustive search: about a second, and always the same runs. */
 export const sampleSettings: DeepSearchOptions = { seed: 1, steps: 400_000 }
 
-/** The share of runs that begin in the initial state, and their number of rounds. */
-const freshShare = 0.05
-const freshRounds = 12
 /** A search ends early after this many steps, and as many as it took before, without anything new. */
 const fruitlessSteps = 30_000
 /**
@@ -101,7 +98,7 @@ export class DeepSearch<N extends AnyNode> {
   readonly #settings: DeepSearchOptions
   readonly #random: Random
   readonly #runner: Runner<N>
-  readonly #strategy: Strategy
+  readonly #strategy: Strategy<N>
   readonly #archive: Archive
   readonly #rounds: Rounds<N>
   readonly #healings: Healing<N>[] = []
@@ -125,7 +122,7 @@ export class DeepSearch<N extends AnyNode> {
   /** @throws RangeError for invalid options */
   constructor(given: ExploreOptions<N>, settings: DeepSearchOptions) {
     const options = withoutHearing(given)
-    const { protocol, nodes } = options
+    const { protocol } = options
     const setup = unreducedSetupOf(options, true)
     if (setup.nodes.length > maxSlots)
       throw new RangeError(`the deep search takes at most ${maxSlots} nodes and twins`)
@@ -133,10 +130,9 @@ export class DeepSearch<N extends AnyNode> {
     this.#settings = settings
     this.#random = new Random(settings.seed)
     this.#runner = new Runner(setup)
-    this.#strategy = strategyOf(setup, settings.strategy ?? 0, this.#random)
+    this.#strategy = strategyOf(this.#runner, protocol, settings.strategy ?? 0, this.#random)
     this.#archive = new Archive(this.#strategy.features, this.#strategy.preference, this.#random)
-    const maxFaulty = protocol?.resilience.maximumFaulty(nodes) ?? 1
-    this.#rounds = new Rounds(this.#runner, this.#random, maxFaulty, (run, slot) => {
+    this.#rounds = new Rounds(this.#runner, this.#random, this.#strategy.structure, (run, slot) => {
       if (!this.#moved.includes(slot)) this.#moved.push(slot)
       if (this.#strategy.observesMoves) this.#observe(run)
       this.#noteTrigger(run)
@@ -300,23 +296,18 @@ export class DeepSearch<N extends AnyNode> {
   #runOnce(): void {
     const random = this.#random
     const runner = this.#runner
-    const resumed = random.next() < freshShare ? undefined : this.#archive.pick()
+    const { fresh, styles } = this.#strategy
+    const resumed = random.next() < fresh.share ? undefined : this.#archive.pick()
     if (resumed) this.#heal(resumed)
     if (this.#violation) return
     const run = resumed ?? runner.initial.copy()
-    const style = random.pick(this.#strategy.styles)
-    const rounds = resumed ? 1 + random.below(style.maxRounds) : freshRounds
+    const style = random.pick(styles)
+    const rounds = resumed ? 1 + random.below(style.maxRounds) : fresh.rounds
     this.#triggered = this.#healings.some((healing) => healing.isTriggered(run)) ? null : undefined
     this.#runs += 1
     this.#moved = []
     runner.countSteps(stepsPerRound * rounds)
-    // A log goes on after its first entry, and that needs the other nodes to commit it.
-    const withholds = random.bernoulli(this.#options.protocol?.shape === 'log' ? 0.5 : 0.9)
-    runner.withholds = !withholds
-      ? 'nothing'
-      : random.bernoulli(0.3)
-        ? 'the same decision'
-        : 'twins too'
+    runner.withholds = this.#drawWithholding()
     this.#rounds.continue(run, rounds, style, (one) => this.#observe(one))
     runner.withholds = 'nothing'
     if (!this.#hasEquivocation && runner.setup.byzantine.nodes.length > 0 && this.#runs % 8 === 0)
@@ -328,6 +319,17 @@ export class DeepSearch<N extends AnyNode> {
     else this.#healIfIdle(run)
     if (this.#lastCrash && !this.#violation && this.#isLastCrashDue)
       this.#healAfterCrash(this.#lastCrash, run)
+  }
+
+  #drawWithholding(): Runner<N>['withholds'] {
+    const random = this.#random
+    // A log goes on after its first entry, and that needs the other nodes to commit it.
+    const isLog = this.#options.protocol?.shape === 'log'
+    // A twin that has decided no longer takes part in later views.
+    if (this.#strategy.structure.views)
+      return isLog && random.bernoulli(0.15) ? 'nothing' : 'twins too'
+    if (!random.bernoulli(isLog ? 0.5 : 0.9)) return 'nothing'
+    return random.bernoulli(0.3) ? 'the same decision' : 'twins too'
   }
 
   get #isLastCrashDue(): boolean {

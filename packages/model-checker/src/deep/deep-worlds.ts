@@ -7,14 +7,18 @@ import {
   retries,
 } from '@quorate/properties/specification/own-commands'
 import type { CheckWorld, Protocol, WorldBound } from '@quorate/protocol-api'
-import type { WorldClient, WorldCommand } from '@quorate/protocol-api/contract/check-world'
+import type {
+  WorldBounds,
+  WorldClient,
+  WorldCommand,
+} from '@quorate/protocol-api/contract/check-world'
 import { parameterValues } from '@quorate/protocol-api/contract/parameters'
 import { hasNodesThat, toleratedAmong } from '@quorate/protocol-api/system-model/node-faults'
 import { worldFaultsOf } from '@quorate/protocol-api/system-model/world-faults'
 import { worldDefaults } from '@quorate/protocol-api/worlds/world-parameters'
 import { positionsFor } from '@quorate/protocol-api/worlds/world-positions'
 import type { Hearing } from '../world/twins.ts'
-import { conflictingRequests, membershipChanges, sessionRequests } from './deep-requests.ts'
+import { conflictingRequests, sessionRequests } from './deep-requests.ts'
 
 /** What a world of the deep search contains, besides timeouts and conflicting requests. */
 export interface WorldKind {
@@ -26,6 +30,8 @@ export interface WorldKind {
   readonly unsyncedWrites?: boolean
   readonly reads?: boolean
   readonly membership?: boolean
+  /** The bounds allow many views. */
+  readonly views?: boolean
   /** For a log: clients send several requests of every kind, and retry them. */
   readonly sessions?: boolean
   /** Clients send the protocol's own commands, instead of standard requests. */
@@ -103,6 +109,7 @@ export function deepWorld(
     pluralize(nodes, 'node'),
     twinCount > 0 &&
       `${twinCount > 1 ? 'nodes' : 'node'} ${twins.join(' and ')} ${lies ? 'lying' : 'equivocating'}`,
+    kind.views && 'many views',
     ...clients.words,
     crashes > 0 && (unsynced ? 'crashes that lose unsynced writes' : 'crashes'),
   ]
@@ -112,12 +119,14 @@ export function deepWorld(
     commands: clients.commands,
     ...(clients.chosen && { clients: clients.chosen }),
     bounds: {
-      timeouts: 10 * nodes * growth,
+      timeouts: (kind.views ? 20 : 10) * nodes * growth,
       ...(crashes > 0 && { crashes }),
       // Elsewhere, a message that the search holds back is as good as lost.
       ...(isSynchronous && faults.losses && { losses: 'any' }),
       ...(faults.duplications && { duplications: 2 + growth }),
-      ...(lies && { lies: 4 * growth }),
+      ...(lies && { lies: (kind.views ? 16 : 4) * growth }),
+      // In lockstep, no request can be late, and a round cannot leave nodes out.
+      ...(!isSynchronous && clients.bounds),
     },
     ...(twinCount > 0 && {
       twins: twins.map((twin) => ({ node: twin, ...(isSynchronous && { second: sideOf(twin) }) })),
@@ -139,7 +148,7 @@ function clientsOf(
   twins: readonly number[],
   growth: number,
   random: Random,
-): { commands: WorldCommand[]; chosen?: WorldClient[]; words: unknown[] } {
+): { commands: WorldCommand[]; chosen?: WorldClient[]; bounds: WorldBounds; words: unknown[] } {
   const { shape, requests, clients } = protocol
   if (hasOnlyOwnCommands(protocol) || (kind.ownCommands && hasOwnCommands(protocol))) {
     // A client that retries needs further requests for that.
@@ -148,6 +157,7 @@ function clientsOf(
     return {
       commands: [],
       chosen,
+      bounds: retries(protocol) ? { repeats: 2 } : {},
       words: [`${chosen.length} clients with ${perClient} requests each`],
     }
   }
@@ -161,14 +171,18 @@ function clientsOf(
   const own = hasSessions
     ? sessionRequests(protocol, nodes, twins, hasReads, random)
     : conflictingRequests(protocol, nodes, twins, hasReads, growth)
-  const changes =
-    kind.membership && requests.configure ? membershipChanges(protocol, nodes, random) : []
+  const hasChanges =
+    Boolean(kind.membership && requests.configure) && protocol.synchrony !== 'synchronous'
   return {
-    commands: [...own, ...changes],
+    commands: own,
+    bounds: {
+      ...(hasChanges && { membershipChanges: 3 + growth }),
+      ...((hasReads || hasSessions) && { repeats: 2 }),
+    },
     words: [
       hasSessions && 'several requests per client',
       hasReads && 'reads',
-      changes.length > 0 && 'membership changes',
+      hasChanges && 'membership changes',
     ],
   }
 }

@@ -1,10 +1,10 @@
 import type { Random } from '@quorate/primitives/random'
 import type { AnyNode } from '@quorate/protocol-api'
-import { deliver, kindOf, localEvent } from '../node/local-event.ts'
-import { Lies, type PreparedLie } from './lies.ts'
+import { argumentOf, deliver, kindOf, type LocalEvent, localEvent } from '../node/local-event.ts'
+import type { Liar } from './liar.ts'
 import type { Moves } from './moves.ts'
-import { allSlots, type RoundNetwork } from './round-network.ts'
-import { delivered, envelopeOf, type Packet } from './run.ts'
+import { allSlots, type Network } from './round-network.ts'
+import { delivered, envelopeOf, type MadeMove, type Packet, type Run, senderOf } from './run.ts'
 import type { Runner } from './runner.ts'
 
 /** Older messages are forgotten, which stands for their loss. An ordered link forgets nothing. */
@@ -17,38 +17,21 @@ export class Deliveries<N extends AnyNode> {
   readonly #runner: Runner<N>
   readonly #random: Random
   readonly #moves: Moves<N>
-  readonly #lies: Lies<N>
-  /** The probability that a twin's message is replaced by a lie. */
-  #lieRate = 0
-  /** If set, they lie only in messages of this kind. */
-  #liedKind: string | undefined = undefined
-  /** Whether twins send each message of a correct node as their own too. */
-  #echoes = false
-  /** The last lie of this round and the message that it replaced, so that other receivers get the same. */
-  #told: (PreparedLie & { readonly truth: number }) | undefined = undefined
+  readonly #liar: Liar<N>
 
-  constructor(runner: Runner<N>, random: Random, moves: Moves<N>) {
+  constructor(runner: Runner<N>, random: Random, moves: Moves<N>, liar: Liar<N>) {
     this.#runner = runner
     this.#random = random
     this.#moves = moves
-    this.#lies = new Lies(runner, random)
-  }
-
-  /** Draws how the twins behave in the next rounds. */
-  drawLying(): void {
-    const random = this.#random
-    if (!this.#runner.setup.bounds.lies) return
-    this.#lieRate = random.pick([0, 0.1, 0.3])
-    const { kinds } = this.#runner.setup.nodeClass.schema.message
-    this.#liedKind = kinds.length > 0 && random.bernoulli(0.6) ? random.pick(kinds) : undefined
-    this.#echoes = random.bernoulli(0.5)
+    this.#liar = liar
   }
 
   /**
    * Delivers the messages from this index on, then the messages that they cause, and so on. The last of these
    * phases reaches only some nodes.
+   * @param isDone ends the deliveries early
    */
-  inPhases(network: RoundNetwork<N>, first: number, phases: number): void {
+  inPhases(network: Network, first: number, phases: number, isDone?: () => boolean): void {
     const random = this.#random
     const { run } = this.#moves
     const { pending } = run
@@ -68,8 +51,8 @@ export class Deliveries<N extends AnyNode> {
         this.#moveForward(isShuffled ? at + random.below(stop - at) : at, at)
         const packet = pending[at] as Packet
         if (packet === delivered) continue
-        if (network.letsThrough(packet, receivers)) this.#deliverAt(at)
-        else this.#holdBack(at)
+        if (!network.letsThrough(packet, receivers)) this.#holdBack(at)
+        else if (this.deliverAt(at) && isDone?.()) return
       }
       start = stop
     }
@@ -101,7 +84,7 @@ export class Deliveries<N extends AnyNode> {
       const isOldest =
         !runner.setup.world.links.isOrdered(envelope) ||
         runner.oldestOnLink(run, envelope) === index
-      if (!(isOldest && runner.disturb(run, index, 'lose'))) this.#deliverAt(index)
+      if (!(isOldest && runner.disturb(run, index, 'lose'))) this.deliverAt(index)
       return
     }
     if (!runner.setup.world.links.isOrdered(envelope)) return
@@ -113,8 +96,49 @@ export class Deliveries<N extends AnyNode> {
   late(): boolean {
     const { pending } = this.#moves.run
     for (let attempt = 0; attempt < 4 && pending.length > 0; attempt += 1)
-      if (this.#deliverAt(this.#random.below(pending.length))) return true
+      if (this.deliverAt(this.#random.below(pending.length))) return true
     return false
+  }
+
+  /**
+   * Delivers an old message that a node would have ignored in the state `before`, but accepts now. If the channels may
+   * duplicate, it can be one that has arrived already.
+   */
+  acceptedAgain(slot: number, before: number): boolean {
+    const runner = this.#runner
+    const { run } = this.#moves
+    const { world, timing, budgets } = runner.setup
+    const now = run.locals[slot] as number
+    const node = runner.node(slot)
+    if (timing === 'lockstep' || !node.isUp(before) || !node.isUp(now)) return false
+    const reacts = (local: number, envelope: number) =>
+      runner
+        .outcomesAt(slot, local, localEvent(deliver, envelope))
+        .some(({ next, sent, replies }) => next !== local || sent.length + replies.length > 0)
+    const inFlight = runner.inFlight(run)
+    const mayDuplicate = !world.links.areOrdered && runner.isLeft(run, budgets.duplications)
+    const arrived = mayDuplicate ? arrivalsIn(run).map(({ event }) => argumentOf(event)) : []
+    runner.countSteps(run.depth >> 2)
+    const envelope = this.#random
+      .shuffle(
+        [...new Set([...inFlight, ...arrived])].filter((one) => runner.recipients.of(one) === slot),
+      )
+      .find((one) => reacts(now, one) && !reacts(before, one))
+    if (envelope === undefined) return false
+    const at = run.pending.findIndex((one) => one !== delivered && envelopeOf(one) === envelope)
+    if (at >= 0) return this.deliverAt(at)
+    return inFlight.includes(envelope)
+      ? this.#moves.free(slot, localEvent(deliver, envelope))
+      : this.#deliverAgain(slot, localEvent(deliver, envelope))
+  }
+
+  /** The indexes of the packets in flight to a slot. */
+  pendingFor(slot: number): number[] {
+    const { pending } = this.#moves.run
+    return [...pending.keys()].filter((at) => {
+      const packet = pending[at] as Packet
+      return packet !== delivered && this.#runner.recipients.of(envelopeOf(packet)) === slot
+    })
   }
 
   /** Delivers a message again. */
@@ -127,16 +151,21 @@ export class Deliveries<N extends AnyNode> {
     const { duplications } = runner.setup.budgets
     const isFree = runner.setup.network === 'set'
     if (!isFree && !runner.isLeft(run, duplications)) return false
-    const earlier = run.moves().filter(({ event, lie }) => kindOf(event) === 'deliver' && !lie)
+    const earlier = arrivalsIn(run)
     const among = this.#random.bernoulli(0.5) ? earlier.slice(-4) : earlier
     for (let attempt = 0; attempt < 3 && among.length > 0; attempt += 1) {
       const { slot, event } = this.#random.pick(among)
-      if (!this.#moves.costly(slot, event)) continue
-      if (!isFree) runner.spend(run, duplications)
-      runner.setup.world.faults.add('duplication')
-      return true
+      if (this.#deliverAgain(slot, event)) return true
     }
     return false
+  }
+
+  #deliverAgain(slot: number, event: LocalEvent): boolean {
+    const { network, budgets, world } = this.#runner.setup
+    if (!this.#moves.costly(slot, event)) return false
+    if (network !== 'set') this.#runner.spend(this.#moves.run, budgets.duplications)
+    world.faults.add('duplication')
+    return true
   }
 
   /** Duplicates the oldest message of some link, and delivers the first copy. */
@@ -148,23 +177,7 @@ export class Deliveries<N extends AnyNode> {
     const at = runner.oldestOnLink(run, envelopeOf(this.#random.pick(inFlight)))
     if (!runner.disturb(run, at, 'duplicate')) return false
     run.cost += 1
-    this.#deliverAt(at)
-    return true
-  }
-
-  /** A twin sends a variant of any earlier message, also of one from a correct node. */
-  unprompted(network: RoundNetwork<N>): boolean {
-    const random = this.#random
-    const { run } = this.#moves
-    const { twins, world } = this.#runner.setup
-    const truth = this.#lies.isLeft(run) ? this.#lies.anySent(run) : undefined
-    if (truth === undefined) return false
-    const twin = random.pick(world.nodes.filter((node) => twins.isTwin(node)))
-    const to = random.pick(world.nodes)
-    if (!this.#lieAbout(truth, twin, to)) return false
-    for (const other of random.bernoulli(0.5) ? world.nodes : [])
-      if (other !== to && network.includes(other))
-        this.#moves.tell(this.#told as PreparedLie, other)
+    this.deliverAt(at)
     return true
   }
 
@@ -174,11 +187,11 @@ export class Deliveries<N extends AnyNode> {
     const { timing, world } = this.#runner.setup
     const mayForget = pending.length > maxPending && timing === 'free' && !world.links.areOrdered
     run.pending = mayForget ? pending.slice(-maxPending) : pending
-    this.#told = undefined
+    this.#liar.endRound()
   }
 
-  /** On an ordered link, the earlier messages are first delivered or lost. */
-  #deliverAt(index: number): boolean {
+  /** Delivers the packet at an index. On an ordered link, the earlier messages are first delivered or lost. */
+  deliverAt(index: number): boolean {
     const runner = this.#runner
     const { run } = this.#moves
     const packet = run.pending[index] as Packet
@@ -202,53 +215,27 @@ export class Deliveries<N extends AnyNode> {
     run.pending[index] = delivered
     const isLockstep = runner.setup.timing === 'lockstep'
     // In lockstep the true message must arrive too, after the lie.
-    const hasLied = this.#lieRate > 0 && this.#lieInstead(envelope, to)
+    const hasLied = this.#liar.replaces(envelope, to)
     if (hasLied && (!isLockstep || run.isOver)) return true
-    if (this.#echoes) this.#echo(envelope, to)
+    this.#liar.echo(envelope, to)
     if (this.#moves.free(to, localEvent(deliver, envelope))) return true
     // A message that is ignored now may matter later. But most are stale, and trying them again is wasted.
-    if (this.#random.bernoulli(0.5) || isLockstep || runner.setup.world.links.isOrdered(envelope))
+    // A twin's message that would cause a withheld decision stays, so that the twin can still replace it.
+    const isWithheld = !runner.isCorrect(senderOf(packet)) && runner.answers(run, to, envelope)
+    if (
+      this.#random.bernoulli(0.5) ||
+      isWithheld ||
+      isLockstep ||
+      runner.setup.world.links.isOrdered(envelope)
+    )
       run.pending[index] = packet
     return false
   }
+}
 
-  #lieInstead(envelope: number, to: number): boolean {
-    const { twins, world } = this.#runner.setup
-    const from = world.envelopes.from(envelope)
-    if (!twins.isTwin(from) || !this.#runner.isCorrect(to)) return false
-    if (this.#told?.truth === world.envelopes.contentOf(envelope))
-      return this.#random.bernoulli(0.8) && this.#moves.tell(this.#told, to)
-    // The twin's code does not know of the lie. Its votes would get in before the echoes that support the lie.
-    if (this.#told && this.#echoes) return true
-    const lies =
-      this.#lies.isLeft(this.#moves.run) && this.#random.bernoulli(this.#lieRateFor(envelope))
-    return lies && this.#lieAbout(envelope, from, to)
-  }
-
-  /** A twin gains most by choosing one kind of message, and being honest in the others. */
-  #lieRateFor(envelope: number): number {
-    const kind = this.#runner.setup.world.envelopes.kindOf(envelope)
-    if (this.#moves.run.decision !== 0 && this.#lies.hasCertificate(envelope)) return 0.6
-    return this.#liedKind === undefined ? this.#lieRate : kind === this.#liedKind ? 0.9 : 0
-  }
-
-  #lieAbout(truth: number, twin: number, to: number): boolean {
-    const { run } = this.#moves
-    const lie = this.#lies.about(run, truth, twin, to)
-    if (!lie || !this.#moves.tell(lie, to)) return false
-    this.#told = { ...lie, truth: this.#runner.setup.world.envelopes.contentOf(truth) }
-    run.lies += 1
-    run.cost += 1
-    return true
-  }
-
-  #echo(envelope: number, to: number): void {
-    const runner = this.#runner
-    const { twins, world } = runner.setup
-    if (!runner.isCorrect(to) || !runner.isCorrect(world.envelopes.from(envelope))) return
-    for (const twin of twins.withoutSides) {
-      const lie = this.#lies.echo(this.#moves.run, envelope, twin)
-      if (lie) this.#moves.tell(lie, to)
-    }
-  }
+/** Only a message that has really arrived can arrive again. */
+function arrivalsIn(run: Run): MadeMove[] {
+  return run
+    .moves()
+    .filter(({ event, lie, fault }) => kindOf(event) === 'deliver' && !lie && !fault)
 }

@@ -46,30 +46,44 @@ export function configurationFeatures<N extends AnyNode>(
         const theirs = configurations.at(run, other)[field] ?? 0
         const areMembers = (own >> slot) & (theirs >> other) & 1
         if (!areMembers || (own & ~theirs) === 0 || (theirs & ~own) === 0) continue
-        const sizes = [own & ~theirs, own & theirs, theirs & ~own].map(sizeOf)
         const pattern = patterns.of(run, nodes.at(run, slot), nodes.at(run, other))
-        report([field, ...sizes].reduce(mix, pattern))
+        report([field, ...overlapOf(own, theirs)].reduce(mix, pattern))
       }
     }
   }
 }
 
-/** A message in flight has a higher number than its sender's state: the sender may have forgotten a promise. */
-export function messageFeatures<N extends AnyNode>(
-  { world, nodeClass }: SearchSetup<N>,
+/**
+ * Any two nodes have different configurations: by how many members, and in which roles the nodes are. These features
+ * are few, so the search returns often to the first change, from which a second one can start.
+ */
+export function membershipFeatures<N extends AnyNode>(
+  configurations: Configurations<N>,
   nodes: NodeAbstractions<N>,
 ): Features {
-  const abstractions = new Abstractions(world.signatures, false)
-  const types = [nodeClass.schema.message as Type<unknown>]
-  /** By the id of the message. */
-  const known: (Abstraction | undefined)[] = []
-  const messageIn = (envelope: number) => {
-    const content = world.envelopes.contentOf(envelope)
-    // An array with holes would be slower.
-    while (known.length <= content) known.push(undefined)
-    known[content] ??= abstractions.of(types, [world.envelopes.message(envelope)], -1)
-    return known[content]
+  return (run, slot, report) => {
+    for (const [field, own] of configurations.at(run, slot).entries()) {
+      for (let other = 0; other < run.locals.length; other += 1) {
+        const theirs = configurations.at(run, other)[field] ?? own
+        if (own === theirs) continue
+        const modes = [slot, other].map((one) => nodes.at(run, one).modes)
+        report([field, ...overlapOf(own, theirs), ...modes].reduce(mix, Math.min(run.committed, 1)))
+      }
+    }
   }
+}
+
+/** How many nodes are only in the first set, in both, and only in the second. */
+function overlapOf(own: number, theirs: number): number[] {
+  return [own & ~theirs, own & theirs, theirs & ~own].map(sizeOf)
+}
+
+/** A message in flight has a higher number than its sender's state: the sender may have forgotten a promise. */
+export function messageFeatures<N extends AnyNode>(
+  setup: SearchSetup<N>,
+  nodes: NodeAbstractions<N>,
+): Features {
+  const messageIn = messageAbstractions(setup)
   return (run, slot, report) => {
     const own = nodes.at(run, slot)
     let previous: Abstraction | undefined
@@ -89,6 +103,24 @@ export function messageFeatures<N extends AnyNode>(
         }
       }
     }
+  }
+}
+
+/** Abstracts the message of an envelope. Each is computed once. */
+export function messageAbstractions<N extends AnyNode>({
+  world,
+  nodeClass,
+}: SearchSetup<N>): (envelope: number) => Abstraction {
+  const abstractions = new Abstractions(world.signatures, false)
+  const types = [nodeClass.schema.message as Type<unknown>]
+  /** By the id of the message. */
+  const known: (Abstraction | undefined)[] = []
+  return (envelope) => {
+    const content = world.envelopes.contentOf(envelope)
+    // An array with holes would be slower.
+    while (known.length <= content) known.push(undefined)
+    known[content] ??= abstractions.of(types, [world.envelopes.message(envelope)], -1)
+    return known[content]
   }
 }
 

@@ -171,7 +171,17 @@ export class Healing<N extends AnyNode> {
     const faulty = world.nodes.filter(
       (node) => byzantine.includes(node) || (!recovers && run.crashed & (1 << node)),
     )
-    return tolerates(this.#protocol, length, faulty)
+    const { toleratedCrashes } = this.#runner.setup
+    const absent = [
+      ...faulty,
+      ...(this.#isGoal ? stayingDownForGoals(this.#runner.setup, run.locals) : []),
+    ]
+    const requested = this.#runner.extraRequests.requestedVoters(run)
+    return (
+      tolerates(this.#protocol, length, faulty) &&
+      (absent.length === 0 ||
+        toleratedCrashes?.leavesEnoughVoters(absent, run.locals, requested) !== false)
+    )
   }
 
   #test(run: Run, isStalled: (start: Situation, progress: Progress) => boolean): boolean {

@@ -66,7 +66,7 @@ export function hostUseOf<N extends AnyNode>(options: ExploreOptions<N>): HostUs
 
 function afterRuns<N extends AnyNode>(options: ExploreOptions<N>, isTrusted: boolean): SharedWorld {
   const runner = new Runner(searchSetupOf(options, isTrusted))
-  const rounds = new Rounds(runner, new Random(1), 1, () => {})
+  const rounds = new Rounds(runner, new Random(1), {}, () => {})
   const goals = goalsOf(options.protocol ?? {}).map(
     (goal) => new GoalConditions(runner.setup, goal),
   )

@@ -1,13 +1,15 @@
 import type { Random } from '@quorate/primitives/random'
 import type { AnyNode, NodeId, Type } from '@quorate/protocol-api'
 import type { Lie } from '@quorate/protocol-api/lies/changes'
-import { echoOf, type LyingSender, lieAbout } from '@quorate/protocol-api/lies/lie'
+import { accepted, echoOf, type LyingSender, lieAbout } from '@quorate/protocol-api/lies/lie'
 import { type Part, partsOf, partsOfMessage } from '@quorate/protocol-api/lies/parts'
 import { rehearse } from '@quorate/protocol-api/lies/rehearsal'
-import { argumentOf } from '../node/local-event.ts'
+import { argumentOf, deliver, localEvent } from '../node/local-event.ts'
+import { CertificateLies, mayBeCertificate } from './certificate-lies.ts'
 import { lieText } from './lie-text.ts'
-import type { MadeMove, Run } from './run.ts'
+import type { Run } from './run.ts'
 import type { Runner } from './runner.ts'
+import { SentMessages } from './sent-messages.ts'
 
 /** A lie that is ready to be delivered. */
 export interface PreparedLie {
@@ -19,6 +21,9 @@ export interface PreparedLie {
 const sources = 6
 /** A correct receiver rejects most lies. */
 const attempts = 2
+const thoroughAttempts = 12
+/** The attempts at variants of one message, in all runs together. */
+const variantAttempts = 30
 const stepsPerRehearsal = 15
 
 /** The moves in which a twin lies. It sees every message that has been sent. */
@@ -29,13 +34,15 @@ export class Lies<N extends AnyNode> {
   readonly #commandParts: readonly Part[]
   /** By the id of a message and the twin: its echo, or how often a receiver has ignored that. */
   readonly #echoes = new Map<number, PreparedLie | number>()
-  /** The envelopes that were sent up to a move. */
-  #sent = { after: undefined as MadeMove | undefined, byKind: new Map<string, number[]>() }
+  /** By the same key: the variants that a receiver has taken, and how many have been tried. */
+  readonly #variants = new Map<number, { lies: PreparedLie[]; attempts: number }>()
+  readonly #sent: SentMessages<N>
 
   constructor(runner: Runner<N>, random: Random) {
     const { nodeClass, commands, clients, world } = runner.setup
     this.#runner = runner
     this.#random = random
+    this.#sent = new SentMessages(runner)
     this.#type = nodeClass.schema.message as Type<unknown>
     const commandType = nodeClass.schema.command as Type<unknown>
     const chosen =
@@ -59,18 +66,7 @@ export class Lies<N extends AnyNode> {
   /** A message that was sent in the run, of the same kind as another, or else of a random kind. */
   anySent(run: Run, like?: number): number | undefined {
     const { envelopes } = this.#runner.setup.world
-    if (this.#sent.after !== run.last) {
-      const byKind = new Map<string, number[]>()
-      for (let move = run.last; move; move = move.before)
-        for (const envelope of move.outcome.sent) {
-          const known = byKind.get(envelopes.kindOf(envelope))
-          if (known) known.push(envelope)
-          else byKind.set(envelopes.kindOf(envelope), [envelope])
-        }
-      this.#sent = { after: run.last, byKind }
-      this.#runner.countSteps(run.depth >> 3)
-    }
-    const { byKind } = this.#sent
+    const byKind = this.#sent.byKind(run)
     if (byKind.size === 0) return undefined
     const alike =
       like === undefined
@@ -93,24 +89,115 @@ export class Lies<N extends AnyNode> {
     const seen = this.#commandParts.concat(...[truth, ...some].map((one) => this.#partsOf(one)))
     for (let attempt = 0; attempt < attempts * (this.hasCertificate(truth) ? 3 : 1); attempt += 1) {
       runner.countRun(to, local)
-      const lie = lieAbout(envelopes.message(truth), this.#sender(twin, to, local, seen))
+      const lie = lieAbout(envelopes.message(truth), this.#sender(run, twin, to, seen))
       if (lie) return this.#prepared(lie, twin, to)
     }
     return undefined
   }
 
+  mayHoldCertificate(envelope: number): boolean {
+    return this.#partsOf(envelope).some(mayBeCertificate)
+  }
+
+  /**
+   * A lie about the certificate in a twin's message, which the node `to` accepts. After a decision, a leader compares
+   * several lies, and tells the one that changes the answers of the most correct nodes.
+   * @returns also whether the lie changes any answer
+   */
+  aboutCertificate(
+    run: Run,
+    truth: number,
+    to: NodeId,
+    view: number,
+    isLeader: boolean,
+  ): { lie: PreparedLie; misleads: boolean } | undefined {
+    const runner = this.#runner
+    const { envelopes, nodes } = runner.setup.world
+    const isUp = (node: NodeId) => runner.node(node).isUp(run.locals[node] as number)
+    if (!isUp(to)) return undefined
+    const twin = envelopes.from(truth)
+    const message = envelopes.message(truth)
+    const sender = this.#sender(run, twin, to, this.#commandParts)
+    const sentOfType = (type: Type<unknown>) => this.#sent.partsOfType(run, type)
+    const lies = new CertificateLies(message, sender, { view, decision: run.decision, sentOfType })
+    const receivers = nodes.filter(
+      (node) => runner.isCorrect(node) && isUp(node) && (run.deciders & (1 << node)) === 0,
+    )
+    const isThorough = isLeader && run.decision !== 0
+    let best: PreparedLie | undefined
+    let mostMisled = -1
+    let left = isThorough ? thoroughAttempts : 2 * attempts
+    for (const candidate of lies.candidates()) {
+      if (left-- === 0 || mostMisled >= (isThorough ? receivers.length : 0)) break
+      const lie =
+        (isLeader || lies.hasOtherValue(candidate)) && accepted(candidate, message, sender)
+      if (!lie || lie.hasRejectedSignature) continue
+      const prepared = this.#prepared(lie, twin, to)
+      const misled = receivers.filter((node) => this.#misleads(run, prepared.envelope, truth, node))
+      if (misled.length > mostMisled) [best, mostMisled] = [prepared, misled.length]
+    }
+    return best && { lie: best, misleads: isLeader && mostMisled > 0 }
+  }
+
+  /** Whether a node answers a lie, and otherwise than it answers the true message. */
+  #misleads(run: Run, lie: number, truth: number, node: NodeId): boolean {
+    const { envelopes } = this.#runner.setup.world
+    const answerTo = (envelope: number) => {
+      const event = localEvent(deliver, envelopes.readdressed(envelope, node))
+      return this.#runner.outcomes(run, node, event)[0]?.sent.join() ?? ''
+    }
+    const answer = answerTo(lie)
+    return answer !== '' && answer !== answerTo(truth)
+  }
+
+  /**
+   * A variant of a twin's message that passes a test, such as a vote for nothing. It takes no part from any other
+   * message, so every run can use it.
+   */
+  variant(
+    run: Run,
+    truth: number,
+    to: NodeId,
+    isWanted: (envelope: number) => boolean,
+  ): PreparedLie | undefined {
+    const { envelopes } = this.#runner.setup.world
+    const twin = envelopes.from(truth)
+    const key = this.#keyOf(truth, twin)
+    const known = this.#variants.get(key) ?? { lies: [], attempts: 0 }
+    this.#variants.set(key, known)
+    const fits = ({ envelope }: PreparedLie) => isWanted(envelopes.readdressed(envelope, to))
+    let found = known.lies.find(fits)
+    for (; !found && known.attempts < variantAttempts; known.attempts += 1) {
+      const sender = this.#sender(run, twin, to, this.#commandParts)
+      const lie = lieAbout(envelopes.message(truth), sender)
+      if (lie) known.lies.push(this.#prepared(lie, twin, to))
+      found = known.lies.slice(-1).find(fits)
+    }
+    return found
+  }
+
+  #keyOf(envelope: number, twin: NodeId): number {
+    const { envelopes, nodes } = this.#runner.setup.world
+    return envelopes.contentOf(envelope) * nodes.length + twin
+  }
+
   /** The message of an envelope to a correct node, as the twin's own. */
   echo(run: Run, original: number, twin: NodeId): PreparedLie | undefined {
     const runner = this.#runner
-    const { envelopes, nodes } = runner.setup.world
-    const key = envelopes.contentOf(original) * nodes.length + twin
+    const { envelopes } = runner.setup.world
+    const key = this.#keyOf(original, twin)
     const known = this.#echoes.get(key) ?? 0
     if (typeof known === 'object') return known
     const to = envelopes.to(original)
     const local = run.locals[to] as number
-    if (!runner.node(to).isUp(local) || known >= attempts) return undefined
+    // A receiver may have ignored the echo only because the twin had voted already.
+    if (
+      !runner.node(to).isUp(local) ||
+      !this.#random.bernoulli(attempts / Math.max(attempts, known))
+    )
+      return undefined
     const message = envelopes.message(original)
-    const lie = echoOf(message, envelopes.from(original), this.#sender(twin, to, local, []))
+    const lie = echoOf(message, envelopes.from(original), this.#sender(run, twin, to, []))
     const sealed = lie && this.#prepared(lie, twin, to)
     this.#echoes.set(key, sealed ?? known + 1)
     return sealed
@@ -125,9 +212,10 @@ export class Lies<N extends AnyNode> {
     return { envelope: world.envelopes.intern(twin, to, lie.message), change }
   }
 
-  /** @param local the state of the receiver `to`, which must be up */
-  #sender(twin: NodeId, to: NodeId, local: number, seen: readonly Part[]): LyingSender {
+  /** @param to the receiver, which must be up */
+  #sender(run: Run, twin: NodeId, to: NodeId, seen: readonly Part[]): LyingSender {
     const { world, byzantine } = this.#runner.setup
+    const local = run.locals[to] as number
     return {
       self: twin,
       nodes: world.nodes.length,

@@ -29,11 +29,17 @@ export interface RoundStyle {
 export type Slots = number
 export const allSlots: Slots = -1
 
+/** Decides which messages get through. */
+export interface Network {
+  /** @param receivers the slots that receive anything in this phase */
+  letsThrough(packet: Packet, receivers: Slots): boolean
+}
+
 /** In this share of the partitions, the nodes outside the group go on as a second group. */
 const bothSidesShare = 0.25
 
 /** Which messages get through in a round: those within a group of nodes, except for one muted kind. */
-export class RoundNetwork<N extends AnyNode> {
+export class RoundNetwork<N extends AnyNode> implements Network {
   readonly #runner: Runner<N>
   readonly #random: Random
   readonly #group: Slots
@@ -80,7 +86,6 @@ export class RoundNetwork<N extends AnyNode> {
     return (this.#group & (1 << slot)) !== 0
   }
 
-  /** @param receivers the slots that receive anything in this phase */
   letsThrough(packet: Packet, receivers: Slots): boolean {
     const runner = this.#runner
     const { timing, budgets } = runner.setup

@@ -1,16 +1,33 @@
 import type { Random } from '@quorate/primitives/random'
-import { type AnyNode, finish, maxOf, mix } from '@quorate/protocol-api'
-import { argumentOf, kindOf, type LocalEvent, localEvent, propose } from '../node/local-event.ts'
-import { Configurations, hasConfigurations } from './configurations.ts'
+import { type AnyNode, maxOf, type Protocol } from '@quorate/protocol-api'
+import type { Configurations } from './configurations.ts'
 import { Deliveries } from './deliveries.ts'
+import { Liar } from './liar.ts'
 import { Moves } from './moves.ts'
 import { fieldPathsOf, NodeAbstractions } from './node-abstractions.ts'
+import { QuorumRounds } from './quorum-rounds.ts'
+import { RoundEvents } from './round-events.ts'
 import { RoundNetwork, type RoundStyle } from './round-network.ts'
+import type { RoundParts } from './round-parts.ts'
 import type { Run } from './run.ts'
 import type { Runner } from './runner.ts'
+import { ViewRounds } from './view-rounds.ts'
+import type { Views } from './views.ts'
 
 /** The share of rounds that take place within a quorum of one node's configuration, if nodes have any. */
-const quorumShare = 0.4
+const quorumShare = { withChanges: 0.85, otherwise: 0.4 }
+
+/** The probability that old requests are repeated after a new one has been answered. */
+const repeatShare = 0.8
+
+/** What is known about a protocol's structure. */
+export interface Structure<N extends AnyNode> {
+  readonly protocol?: Protocol<N> | undefined
+  /** Undefined if all quorums are majorities of the cluster. */
+  readonly configurations?: Configurations<N> | undefined
+  /** If set, each round is a whole view, with a schedule of its own. */
+  readonly views?: Views<N> | undefined
+}
 
 /**
  * Continues runs in rounds. A round is one event, such as a timeout, a request or a crash, and then the
@@ -18,39 +35,46 @@ const quorumShare = 0.4
  * and a few rounds reach states that lie dozens of independent random choices deep.
  */
 export class Rounds<N extends AnyNode> {
+  readonly #parts: RoundParts<N>
   readonly #runner: Runner<N>
   readonly #random: Random
   readonly #moves: Moves<N>
+  readonly #events: RoundEvents<N>
   readonly #deliveries: Deliveries<N>
   readonly #states: NodeAbstractions<N>
-  /** Undefined if the nodes store none, or if a round cannot leave nodes out. */
-  readonly #configurations: Configurations<N> | undefined
+  readonly #quorumRounds: QuorumRounds<N> | undefined
+  readonly #viewRounds: ViewRounds<N> | undefined
   readonly #slots: readonly number[]
-  readonly #maxFaulty: number
-  /** Some protocols never go quiet. */
-  readonly #maxPhases: number
-  /** Determines which timer a node prefers, so that all nodes fire the same one. */
-  #timerSalt = 0
 
   /** @param onMove is called after each move of the node in a slot */
   constructor(
     runner: Runner<N>,
     random: Random,
-    maxFaulty: number,
+    { protocol, configurations, views }: Structure<N>,
     onMove: (run: Run, slot: number) => void,
   ) {
     const { setup } = runner
     this.#runner = runner
     this.#random = random
     this.#moves = new Moves(runner, random, onMove)
-    this.#deliveries = new Deliveries(runner, random, this.#moves)
+    this.#events = new RoundEvents(runner, random, this.#moves)
+    const liar = new Liar(runner, random, this.#moves)
+    this.#deliveries = new Deliveries(runner, random, this.#moves, liar)
+    this.#parts = {
+      runner,
+      random,
+      moves: this.#moves,
+      events: this.#events,
+      deliveries: this.#deliveries,
+      liar,
+      protocol,
+      maxFaulty: protocol?.resilience.maximumFaulty(setup.world.nodes.length) ?? 1,
+      maxPhases: setup.timing === 'lockstep' ? Number.POSITIVE_INFINITY : 8,
+    }
     this.#states = new NodeAbstractions(setup, fieldPathsOf(setup.nodeClass.state.fields), false)
-    const mayUseQuorums = setup.timing !== 'lockstep' && setup.byzantine.nodes.length === 0
-    this.#configurations =
-      mayUseQuorums && hasConfigurations(setup.nodeClass) ? new Configurations(setup) : undefined
+    this.#quorumRounds = configurations && new QuorumRounds(this.#parts, configurations)
+    this.#viewRounds = views && new ViewRounds(this.#parts, views)
     this.#slots = setup.nodes.map((_, slot) => slot)
-    this.#maxFaulty = maxFaulty
-    this.#maxPhases = setup.timing === 'lockstep' ? Number.POSITIVE_INFINITY : 8
   }
 
   /** @param afterRound is called after each round */
@@ -58,45 +82,54 @@ export class Rounds<N extends AnyNode> {
     const runner = this.#runner
     const random = this.#random
     let network: RoundNetwork<N> | undefined
+    const share = quorumShare[runner.setup.bounds.membershipChanges ? 'withChanges' : 'otherwise']
     this.#moves.run = run
     for (let round = 0; round < rounds && !run.isOver && !runner.haveAllDecided(run); round += 1) {
       if (!network || !random.bernoulli(style.sameGroup)) {
-        network = new RoundNetwork(runner, random, run, style, this.#maxFaulty)
-        this.#timerSalt = random.nextUint32()
-        this.#deliveries.drawLying()
+        network = new RoundNetwork(runner, random, run, style, this.#parts.maxFaulty)
+        this.#events.drawPreferredTimer()
+        this.#parts.liar.draw()
       }
-      const { decision } = run
+      const { decision, answered } = run
+      let isStuck = false
       const isDiskSlow = runner.setup.world.disk === 'asynchronous' && random.bernoulli(0.2)
       if (isDiskSlow) this.#moves.slowDisk = this.#drawSlot(network)
-      if (!this.#playInQuorum(run, style)) this.#play(run, network, style)
+      if (this.#quorumRounds && random.bernoulli(share)) this.#quorumRounds.play(style)
+      else if (this.#viewRounds) isStuck = !this.#viewRounds.play()
+      else this.#play(run, network, style)
       this.#whileDiskIsBusy(run, network)
       this.#moves.finishSlowDisk()
       this.#deliveries.endRound()
-      afterRound(run)
+      // A view that cannot end is mostly a dead end.
+      if (!isStuck) afterRound(run)
+      if (run.answered !== answered && answered !== 0) this.#repeatRequest(run, afterRound)
       if (run.decision !== decision) network = undefined
     }
   }
 
   /**
-   * A node makes a decision with as few others as its own configuration requires. The groups of other rounds are
-   * majorities of the whole cluster, so they always overlap, and cannot show that two configurations' quorums do not.
-   * Returns whether this round is of that kind.
+   * A node gets a request that was answered before, and then an old message that it accepts again because of that. The
+   * worst moment is right after another request was answered, since the old message knows nothing of that one.
    */
-  #playInQuorum(run: Run, style: RoundStyle): boolean {
+  #repeatRequest(run: Run, afterRound: (run: Run) => void): void {
+    const runner = this.#runner
     const random = this.#random
-    if (!this.#configurations || !random.bernoulli(quorumShare)) return false
-    const slot = random.pick(this.#slots)
-    const quorum = this.#configurations.drawQuorum(run, slot, random)
-    if (quorum === undefined) return false
-    const network = new RoundNetwork(this.#runner, random, run, style, this.#maxFaulty, quorum)
-    const old = run.pending.length
-    const event = random.pick(['restart', 'timeout', 'timeout', 'request'])
-    // A leader may have no timer that starts another election.
-    if (event === 'restart') this.#moves.crash(slot)
-    if (event !== 'request' || !this.#submit(slot)) this.#timeOut(slot)
-    const phases = random.bernoulli(0.3) ? random.below(5) : this.#maxPhases
-    this.#deliveries.inPhases(network, old, phases)
-    return true
+    if (!runner.setup.bounds.repeats || run.isOver || !random.bernoulli(repeatShare)) return
+    runner.countSteps(run.depth >> 3)
+    const latest = run.moves().findLast(({ outcome }) => outcome.replies.length > 0)?.slot
+    // A node that remembers the request answers it at once, so it cannot confuse the two attempts.
+    const repeats = random
+      .shuffle(runner.extraRequests.repeats(run))
+      .filter(({ slot, event }) => slot !== latest && this.#events.startsWork(slot, event))
+    for (const { slot, event } of repeats) {
+      if (random.bernoulli(0.8)) this.#events.submitLike(slot, event)
+      // The moves since then may have used up the bound, or overtaken the request.
+      if (!runner.extraRequests.repeats(run).some((one) => one.event === event)) continue
+      const before = run.locals[slot] as number
+      if (this.#moves.costly(slot, event)) this.#deliveries.acceptedAgain(slot, before)
+    }
+    this.#deliveries.endRound()
+    afterRound(run)
   }
 
   #play(run: Run, network: RoundNetwork<N>, { joint, halt, cut, open }: RoundStyle): void {
@@ -106,7 +139,7 @@ export class Rounds<N extends AnyNode> {
       ? this.#timeOutTogether(network)
       : this.#oneEvent(network)
     if (hasBegun && random.bernoulli(halt)) return
-    const phases = random.bernoulli(cut) ? random.below(5) : this.#maxPhases
+    const phases = random.bernoulli(cut) ? random.below(5) : this.#parts.maxPhases
     this.#deliveries.inPhases(network, !hasBegun || random.bernoulli(open) ? 0 : old, phases)
   }
 
@@ -116,7 +149,7 @@ export class Rounds<N extends AnyNode> {
     while (!run.isOver && this.#moves.isDiskBusy && random.bernoulli(0.6)) {
       const old = run.pending.length
       if (random.bernoulli(0.5) ? this.#deliveries.duplicate() : this.#oneEvent(network))
-        this.#deliveries.inPhases(network, old, this.#maxPhases)
+        this.#deliveries.inPhases(network, old, this.#parts.maxPhases)
     }
   }
 
@@ -126,10 +159,10 @@ export class Rounds<N extends AnyNode> {
     const { run } = this.#moves
     const { cost, depth } = run
     const members = this.#slots.filter((slot) => network.includes(slot))
-    const fired = members.filter((slot) => this.#timeOut(slot))
+    const fired = members.filter((slot) => this.#events.timeOut(slot))
     if (random.bernoulli(0.8)) this.#catchUp(fired)
     const askedShare = random.pick([0, 0, 0, 0.5, 0.5, 1])
-    for (const slot of members) if (random.bernoulli(askedShare)) this.#submit(slot)
+    for (const slot of members) if (random.bernoulli(askedShare)) this.#events.submit(slot)
     run.cost = Math.min(run.cost, cost + 1)
     return run.depth > depth
   }
@@ -141,7 +174,7 @@ export class Rounds<N extends AnyNode> {
     for (const slot of slots) {
       for (let tries = 0; tries < 4 && viewAt(slot) < latest; tries += 1) {
         const before = viewAt(slot)
-        if (!this.#timeOut(slot) || (tries > 0 && viewAt(slot) === before)) break
+        if (!this.#events.timeOut(slot) || (tries > 0 && viewAt(slot) === before)) break
       }
     }
   }
@@ -154,11 +187,11 @@ export class Rounds<N extends AnyNode> {
 
   #tryEvent(network: RoundNetwork<N>, slot: number): boolean {
     const draw = this.#random.next()
-    if (draw < 0.22) return this.#timeOut(slot)
+    if (draw < 0.22) return this.#events.timeOut(slot)
     const { twins, commands } = this.#runner.setup
     if (draw < 0.3 && twins.count > 0 && commands.length > 0) return this.#submitEverywhere(network)
     if (draw < 0.42) return this.#submitInGroup(network, slot)
-    if (draw < 0.62) return this.#moves.crash(slot) || this.#deliveries.unprompted(network)
+    if (draw < 0.62) return this.#moves.crash(slot) || this.#parts.liar.unprompted(network)
     return draw < 0.95 ? this.#deliveries.late() : this.#deliveries.duplicate()
   }
 
@@ -170,23 +203,12 @@ export class Rounds<N extends AnyNode> {
     return network.includes(slot) ? slot : this.#random.pick(this.#slots)
   }
 
-  /** A timer fires or a block is found. An opening may also have left the node down. */
-  #timeOut(slot: number): boolean {
-    const salt = this.#random.bernoulli(0.9) ? this.#timerSalt : this.#random.nextUint32()
-    const rankOf = (event: LocalEvent) => finish(mix(salt, event))
-    return this.#runner
-      .ownEvents(this.#moves.run, slot)
-      .filter((event) => kindOf(event) !== 'crash' && kindOf(event) !== 'sync')
-      .sort((left, right) => rankOf(left) - rankOf(right))
-      .some((event) => this.#moves.costly(slot, event))
-  }
-
   /** Only the leader may take a request, so the client asks one node after the other. */
   #submitInGroup(network: RoundNetwork<N>, first: number): boolean {
     const { length } = this.#slots
     return this.#slots.some((i) => {
       const slot = (first + i) % length
-      return (i === 0 || network.includes(slot)) && this.#submit(slot)
+      return (i === 0 || network.includes(slot)) && this.#events.submit(slot)
     })
   }
 
@@ -195,46 +217,8 @@ export class Rounds<N extends AnyNode> {
     const { run } = this.#moves
     const { cost, depth } = run
     const client = this.#random.pick(this.#runner.setup.world.commands).request.client
-    for (const slot of this.#slots) if (network.includes(slot)) this.#submit(slot, client)
+    for (const slot of this.#slots) if (network.includes(slot)) this.#events.submit(slot, client)
     run.cost = Math.min(run.cost, cost + 1)
     return run.depth > depth
-  }
-
-  #submit(slot: number, client?: number): boolean {
-    const runner = this.#runner
-    const { run } = this.#moves
-    const { commands } = runner.setup.world
-    const open: number[] = []
-    for (let i = 0; i < commands.length; i += 1) {
-      const isOfClient = client === undefined || commands[i]?.request.client === client
-      if (isOfClient && runner.maySubmit(run, i, slot)) open.push(i)
-    }
-    if (open.length === 0 || (runner.setup.clients && this.#random.bernoulli(0.5)))
-      return this.#submitChosen(slot)
-    // Requests of one kind are interchangeable, so the first one is preferred.
-    const command = this.#random.bernoulli(0.4) ? (open[0] as number) : this.#random.pick(open)
-    return this.#moves.costly(slot, localEvent(propose, command))
-  }
-
-  /** Clients mostly wait for their replies, and mostly ask a node that takes the request. */
-  #submitChosen(slot: number): boolean {
-    const runner = this.#runner
-    const random = this.#random
-    const { run } = this.#moves
-    const { clients } = runner.setup
-    if (!clients || !runner.node(slot).isUp(run.locals[slot] as number)) return false
-    const mayGiveUp = random.bernoulli(0.3)
-    const open = clients
-      .enabled(run.history)
-      .filter(
-        ({ event, givesUp }) =>
-          (mayGiveUp || !givesUp) && runner.maySubmit(run, argumentOf(event), slot),
-      )
-    if (open.length === 0) return false
-    const { event } = random.pick(open)
-    const [first] = runner.outcomes(run, slot, event)
-    const isRefused =
-      first?.sent.length === 0 && first.replies.some(({ outcome }) => outcome.kind === 'refused')
-    return !(isRefused && random.bernoulli(0.9)) && this.#moves.costly(slot, event)
   }
 }

@@ -45,6 +45,9 @@ export class Run {
   /** How much of each bound is used, by the word of its budget. */
   used: number[] = []
   lies = 0
+  /** The membership changes and the repeats among its requests, if the world does not list them. */
+  changes = 0
+  repeats = 0
   /** A bit for each command that was submitted. */
   submitted = 0
   /** A bit for each correct node that has decided since it started. */
@@ -62,6 +65,8 @@ export class Run {
   highestIndex = 0
   /** A bit for each client whose request is done. */
   answered = 0
+  /** A bit for each slot that the last partition within a view has let complete its phase. */
+  informed = 0
   hasTimedOut = false
   /** A bit for each node that has crashed. */
   crashed = 0
@@ -79,6 +84,8 @@ export class Run {
     copy.history = this.history
     copy.used = this.used.slice()
     copy.lies = this.lies
+    copy.changes = this.changes
+    copy.repeats = this.repeats
     copy.submitted = this.submitted
     copy.deciders = this.deciders
     copy.decision = this.decision
@@ -88,6 +95,7 @@ export class Run {
     copy.committed = this.committed
     copy.highestIndex = this.highestIndex
     copy.answered = this.answered
+    copy.informed = this.informed
     copy.hasTimedOut = this.hasTimedOut
     copy.crashed = this.crashed
     copy.cost = this.cost

@@ -13,6 +13,7 @@ import { Lockstep } from '../states/lockstep.ts'
 import { Recipients } from '../states/recipients.ts'
 import type { LinkFault } from '../states/step-view.ts'
 import type { Budget } from '../world/bounds.ts'
+import { ExtraRequests } from './extra-requests.ts'
 import { delivered, envelopeOf, type Packet, packetOf, Run } from './run.ts'
 import { type Broken, RunProperties } from './run-properties.ts'
 
@@ -36,6 +37,7 @@ export class Runner<N extends AnyNode> {
   readonly setup: SearchSetup<N>
   readonly recipients: Recipients
   readonly properties: RunProperties<N>
+  readonly extraRequests: ExtraRequests<N>
   readonly initial = new Run()
   /** The violation that the last move led to. */
   broken: Broken | undefined = undefined
@@ -64,6 +66,7 @@ export class Runner<N extends AnyNode> {
     this.setup = setup
     this.recipients = new Recipients(setup)
     this.properties = new RunProperties(setup)
+    this.extraRequests = new ExtraRequests(setup)
     this.#ownEvents = new BoundedEvents(setup)
     this.#lockstep = setup.timing === 'lockstep' ? new Lockstep(setup.nodes) : undefined
     this.#maxDepth = setup.bounds.depth ?? defaultMaxDepth
@@ -165,8 +168,19 @@ export class Runner<N extends AnyNode> {
 
   /** The outcomes of an event, whether or not the run takes it. */
   outcomes(run: Run, slot: number, event: LocalEvent): readonly StepOutcome[] {
+    return this.outcomesAt(slot, run.locals[slot] as number, event)
+  }
+
+  /** Whether the node in a slot is up, and would send or output anything if it got this envelope. */
+  answers(run: Run, slot: number, envelope: number): boolean {
+    if (!this.node(slot).isUp(run.locals[slot] as number)) return false
+    const outcomes = this.outcomes(run, slot, localEvent(deliver, envelope))
+    return outcomes.some(({ sent, outputs }) => sent.length + outputs.length > 0)
+  }
+
+  /** Like `outcomes`, in any local state. */
+  outcomesAt(slot: number, local: number, event: LocalEvent): readonly StepOutcome[] {
     const node = this.node(slot)
-    const local = run.locals[slot] as number
     this.#steps += 1
     const known = node.known(local, event)
     if (known) return known
@@ -330,6 +344,8 @@ export class Runner<N extends AnyNode> {
     const kind = kindOf(event)
     if (kind === 'propose' && argumentOf(event) < this.setup.commands.length)
       run.submitted |= 1 << argumentOf(event)
+    else if (this.extraRequests.isChange(event)) run.changes += 1
+    else if (this.extraRequests.isRepeat(run.last?.before, event)) run.repeats += 1
     if (kind === 'timeout') run.hasTimedOut = true
     if (kind === 'crash') {
       run.crashed |= 1 << slot

@@ -88,7 +88,8 @@ function replayed<N extends AnyNode>(runner: Runner<N>, moves: readonly Move[]):
 
 function isEnabled<N extends AnyNode>(runner: Runner<N>, run: Run, { slot, event }: Move): boolean {
   return kindOf(event) === 'propose'
-    ? runner.maySubmit(run, argumentOf(event), slot)
+    ? runner.extraRequests.isExtra(run.last, event) ||
+        runner.maySubmit(run, argumentOf(event), slot)
     : runner.ownEvents(run, slot).includes(event)
 }
 
@@ -166,12 +167,13 @@ function delivers<N extends AnyNode>(
 }
 
 /** The steps of a run as the model checker replays them. A lie is a step of its own, and so is a duplication. */
-export function pathOf<N extends AnyNode>({ setup, initial }: Runner<N>, run: Run): Step[] {
+export function pathOf<N extends AnyNode>(runner: Runner<N>, run: Run): Step[] {
+  const { setup, initial, extraRequests } = runner
   const inFlight = initial.pending.map(envelopeOf)
   /** For each move, its steps. */
   const steps: Step[][] = []
   const lastDeliveries = new Map<number, Step[]>()
-  for (const { slot, event, outcome, lie, fault } of run.moves()) {
+  for (const { slot, event, outcome, lie, fault, before } of run.moves()) {
     if (fault) {
       const envelope = argumentOf(event)
       steps.push([linkFaultView(setup, fault, envelope)])
@@ -179,7 +181,10 @@ export function pathOf<N extends AnyNode>({ setup, initial }: Runner<N>, run: Ru
       else inFlight.splice(inFlight.indexOf(envelope), 1)
       continue
     }
-    const own = [stepView(setup, slot, event, outcome.drawn)]
+    const step = stepView(setup, slot, event, outcome.drawn)
+    const type = setup.nodeClass.schema.command as Type<unknown>
+    const isExtra = extraRequests.isExtra(before, event)
+    const own = [isExtra ? { ...step, encoded: toHex(encode(type, outcome.command)) } : step]
     steps.push(own)
     if (kindOf(event) === 'deliver') {
       const envelope = argumentOf(event)

@@ -1,11 +1,11 @@
 import type { Random } from '@quorate/primitives/random'
-import type { AnyNode } from '@quorate/protocol-api'
-import type { SearchSetup } from '../setup/search-setup.ts'
+import type { AnyNode, Protocol } from '@quorate/protocol-api'
 import type { Preference } from './archive.ts'
-import { Configurations, hasConfigurations } from './configurations.ts'
+import { configurationsIn } from './configurations.ts'
 import {
   configurationFeatures,
   type Features,
+  membershipFeatures,
   messageFeatures,
   nodeFeatures,
   pairFeatures,
@@ -13,9 +13,17 @@ import {
 } from './features.ts'
 import { fieldPathsOf, NodeAbstractions } from './node-abstractions.ts'
 import type { RoundStyle } from './round-network.ts'
+import { Rounds, type Structure } from './rounds.ts'
+import type { Runner } from './runner.ts'
+import { ViewFeatures } from './view-features.ts'
+import { inferViewFields } from './view-inference.ts'
+import { Views } from './views.ts'
 
 /** How one search explores. No strategy suits every bug, so searches take turns. */
-export interface Strategy {
+export interface Strategy<N extends AnyNode> {
+  readonly structure: Structure<N>
+  /** The share of runs that begin in the initial state, and their number of rounds. */
+  readonly fresh: { readonly share: number; readonly rounds: number }
   /** Each run has one of these. */
   readonly styles: readonly RoundStyle[]
   readonly features: readonly Features[]
@@ -93,12 +101,66 @@ const stylesWithTwins = [
   lossy,
 ]
 
+/** In a world with membership changes, this strategy has only the features of configurations. */
+export const membershipStrategy = 3
+/** With Byzantine nodes, two further strategies give each view a schedule of its own. They differ in their features. */
+export const viewStrategies = { votes: 4, gaps: 5 }
+
 /** @param index any natural number; consecutive ones give different strategies */
 export function strategyOf<N extends AnyNode>(
-  setup: SearchSetup<N>,
+  runner: Runner<N>,
+  protocol: Protocol<N> | undefined,
   index: number,
   random: Random,
-): Strategy {
+): Strategy<N> {
+  const { byzantine, timing } = runner.setup
+  const turn = index % (byzantine.nodes.length > 0 ? viewStrategies.gaps + 1 : viewStrategies.votes)
+  const followsViews = turn >= viewStrategies.votes && timing !== 'lockstep' && !runner.broken
+  const views = followsViews ? viewsIn(runner, protocol, random) : undefined
+  if (!views) return byEvents(runner, protocol, turn, random)
+  const { votes, gaps } = new ViewFeatures(runner, views)
+  return {
+    structure: { protocol, views },
+    // A few views decide what the later ones can do, so their schedules need many samples.
+    fresh: { share: turn === viewStrategies.gaps ? 0.1 : 0.25, rounds: 2 },
+    styles: [{ ...plain, maxRounds: 2 }],
+    features: [turn === viewStrategies.gaps ? gaps : votes],
+    preference: { costFactor: 1.5, dampsVisits: false, drift: 0.05 },
+    observesMoves: false,
+  }
+}
+
+/** The views are inferred from a few runs, in which many views fail in different phases. */
+const pilot = {
+  runs: 8,
+  rounds: 6,
+  style: { ...repeatedViews, partition: 0.2, sameGroup: 0.3, open: 0.8 },
+  stepsPerMove: 5,
+}
+
+function viewsIn<N extends AnyNode>(
+  runner: Runner<N>,
+  protocol: Protocol<N> | undefined,
+  random: Random,
+): Views<N> | undefined {
+  const rounds = new Rounds(runner, random, { protocol }, () => {})
+  const runs = Array.from({ length: pilot.runs }, () => runner.initial.copy())
+  for (const run of runs) rounds.continue(run, pilot.rounds, pilot.style, () => {})
+  // Other trials report a violation that is this shallow.
+  runner.broken = undefined
+  runner.countSteps(pilot.stepsPerMove * runner.moves)
+  const fields = inferViewFields(runner.setup, protocol, runs)
+  return fields && new Views(runner.setup, fields)
+}
+
+function byEvents<N extends AnyNode>(
+  { setup }: Runner<N>,
+  protocol: Protocol<N> | undefined,
+  index: number,
+  random: Random,
+): Strategy<N> {
+  const configurations = configurationsIn(setup, protocol)
+  const common = { structure: { protocol, configurations }, fresh: { share: 0.05, rounds: 12 } }
   const { fields, durable } = setup.nodeClass.state
   const all = fieldPathsOf(fields)
   const some = random.shuffle([...all]).slice(0, 3)
@@ -114,8 +176,19 @@ export function strategyOf<N extends AnyNode>(
   )
   const somePairs = pairFeatures(new NodeAbstractions(setup, some, true), true)
   const inTurn = <T>(...choices: readonly T[]) => choices[index % choices.length] as T
+  const ofConfigurations = configurations ? [configurationFeatures(configurations, whole)] : []
+  if (configurations && setup.bounds.membershipChanges && index === membershipStrategy) {
+    return {
+      ...common,
+      styles: stylesWithCrashes,
+      features: [membershipFeatures(configurations, whole), ...ofConfigurations],
+      preference: { costFactor: 1.3, dampsVisits: false, drift: 0.2 },
+      observesMoves: true,
+    }
+  }
   if (setup.byzantine.nodes.length > 0) {
     return {
+      ...common,
       styles: stylesWithTwins,
       features: inTurn(
         [pairs, tallies],
@@ -131,10 +204,8 @@ export function strategyOf<N extends AnyNode>(
       observesMoves: true,
     }
   }
-  const ofConfigurations = hasConfigurations(setup.nodeClass)
-    ? [configurationFeatures(new Configurations(setup), whole)]
-    : []
   return {
+    ...common,
     styles: inTurn(
       stylesWithCrashes,
       [singleEvents, singleEvents, singleEvents, calmGroup],

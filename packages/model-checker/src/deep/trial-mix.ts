@@ -4,14 +4,15 @@ import {
   type ClusterSizes,
   maxSearchedNodes,
 } from '@quorate/protocol-api/system-model/cluster-sizes'
-import { hasConfigurations } from './configurations.ts'
+import { hasStoredSets } from './configurations.ts'
 import { hasDefaultGoal, hasDerivedWorlds, type WorldKind } from './deep-worlds.ts'
+import { membershipStrategy, viewStrategies } from './strategies.ts'
 
 /** A kind of world, the strategy, and its weight in the sharing of steps. */
 export type Entry<Kind = WorldKind> = readonly [kind: Kind, strategy: number, weight: number]
 
 /** A kind of world for any protocol. */
-interface AnyKind extends Omit<WorldKind, 'nodes'> {
+export interface AnyKind extends Omit<WorldKind, 'nodes'> {
   /** How many nodes it has more than the smallest cluster that tolerates a fault. */
   readonly moreNodes: number
 }
@@ -45,6 +46,13 @@ const withConfigurations: readonly Entry<AnyKind>[] = [
   [{ ...crashes, moreNodes: 1, membership: true }, 0, 4],
 ]
 
+/** Some changes go wrong only in a small cluster, and others need several spare nodes. */
+const withChanges: readonly Entry<AnyKind>[] = [
+  [{ ...crashes, moreNodes: 1, membership: true }, membershipStrategy, 2.5],
+  [{ ...crashes, membership: true }, membershipStrategy, 1.2],
+  [{ ...crashes, moreNodes: 2, membership: true, reads: true }, membershipStrategy, 1.5],
+]
+
 const twin = (node: number, more: Partial<AnyKind> = {}) => ({
   moreNodes: 0,
   twin: node,
@@ -76,6 +84,29 @@ const withTwins: readonly Entry<AnyKind>[] = [
   [lying(2), 1, 2],
 ]
 
+/** A twin that lies could make up a change, since clients do not sign those. */
+const withTwinsAndChanges: readonly Entry<AnyKind>[] = [
+  [twin(0, { moreNodes: 1, membership: true }), membershipStrategy, 2],
+]
+
+/** The blocks of a log extend each other across views, so gaps between views matter more there. */
+function withViews({ shape }: Protocol): Entry<AnyKind>[] {
+  const [votes, gaps] = shape === 'log' ? [1.5, 7.5] : [3.5, 2]
+  return [
+    [lying(0, { views: true }), viewStrategies.votes, votes],
+    [lying(2, { views: true }), viewStrategies.votes, votes],
+    [lying(1, { views: true }), viewStrategies.gaps, gaps],
+  ]
+}
+
+/** The kinds of world that only some protocols get. */
+export function furtherKindsOf(protocol: Protocol): Entry<AnyKind>[] {
+  const { family, synchrony, requests } = protocol
+  if (synchrony === 'synchronous') return []
+  if (family !== 'byzantine') return requests.configure ? [...withChanges] : []
+  return [...(requests.configure ? withTwinsAndChanges : []), ...withViews(protocol)]
+}
+
 const livenessWithCrashes: readonly Entry<AnyKind>[] = [
   [crashes, 2, 1],
   [{ ...unsynced, smallCounts: true }, 0, 1],
@@ -99,9 +130,12 @@ export function trialMixOf(
   const fitting = (entries: readonly Entry<AnyKind>[]) =>
     hasDerivedWorlds(protocol) ? withSizes(entries, sizes) : []
   const liveness = isByzantine ? livenessWithTwins : livenessWithCrashes
-  const ofConfigurations = hasConfigurations(protocol.node) ? withConfigurations : []
+  const ofConfigurations = hasStoredSets(protocol.node) ? withConfigurations : []
+  const further = furtherKindsOf(protocol)
   const standard = fitting(
-    isByzantine ? withTwins : withCrashes.toSpliced(2, 0, ...ofConfigurations),
+    isByzantine
+      ? withTwins.toSpliced(8, 0, ...further)
+      : withCrashes.toSpliced(2, 0, ...ofConfigurations, ...further),
   )
   // A protocol with both kinds of command gets its own in further worlds.
   const isMixed = hasOwnCommands(protocol) && !hasOnlyOwnCommands(protocol)

@@ -21,7 +21,7 @@ import {
   type WorldKind,
 } from './deep-worlds.ts'
 import { firstTimeoutsOf, hostUseOf, startsAtRandom } from './host-use.ts'
-import { type Entry, trialMixOf } from './trial-mix.ts'
+import { type Entry, furtherKindsOf, trialMixOf } from './trial-mix.ts'
 
 /** One deep search of one world. It is plain data, and independent of all others, so it can run anywhere. */
 export interface Trial extends Required<DeepSearchOptions> {
@@ -61,10 +61,11 @@ export function userSettingsOf({
 
 /**
  * About a minute of one core. The short trials and the first pass have this many steps. A chain's steps take three
- * times as long, since its states grow with every block.
+ * times as long, since its states grow with every block. Views and membership changes get further steps.
  */
-export function defaultDeepSteps({ shape }: Protocol): number {
-  return shape === 'chain' ? 7_000_000 : 19_000_000
+export function defaultDeepSteps(protocol: Protocol): number {
+  if (protocol.shape === 'chain') return 7_000_000
+  return furtherKindsOf(protocol).length > 0 ? 21_000_000 : 19_000_000
 }
 
 /** The steps of all short trials together. */

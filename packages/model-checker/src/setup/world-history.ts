@@ -12,6 +12,7 @@ import { linearizabilityHistory, wrongWriteResult } from '../world/linearizabili
 import { type MonitoredWorld, standardMonitorHistory } from '../world/monitor-history.ts'
 import { pendingRequestsHistory } from '../world/pending-requests.ts'
 import { hasObservers, SpecificationHistory } from '../world/specification-history.ts'
+import { membershipChangeIds } from './membership-change-ids.ts'
 import type { ExploreOptions } from './options.ts'
 import type { WorldRequest } from './world-requests.ts'
 
@@ -24,8 +25,9 @@ type History = HistoryVariable<unknown>
 export function worldHistory(
   protocol: Protocol,
   world: CheckWorld,
-  requests: readonly WorldRequest[],
+  listed: readonly WorldRequest[],
 ): Pick<ExploreOptions, 'history' | 'application' | 'specification'> {
+  const requests = [...listed, ...membershipChangesOf(world, listed)]
   const { twins = [], attackers = [], answered, properties } = world
   const byzantine = new Set([...twins, ...attackers].map(({ node }) => node))
   const standard: string[] = standardPropertiesOf(protocol).map(({ name }) =>
@@ -51,6 +53,19 @@ export function worldHistory(
     ...(specification && { specification }),
     ...(readBodies.length > 0 && { application: () => new CommandList(readBodies) }),
   }
+}
+
+/** The checkers need only the ids of the changes that the deep search will draw. */
+function membershipChangesOf(
+  { clients = [], bounds }: CheckWorld,
+  listed: readonly WorldRequest[],
+): WorldRequest[] {
+  return membershipChangeIds(listed, clients.length, bounds?.membershipChanges).map((request) => ({
+    request,
+    kind: 'other',
+    body: new Uint8Array(),
+    command: undefined,
+  }))
 }
 
 function specificationOf(
@@ -112,7 +127,8 @@ function outputsHistory(
         replyFlaw: (reply) => wrongWriteResult(requests, reply),
       }) as History
     case 'decision': {
-      const known = clients.length === 0 ? requests.map(({ command }) => command) : undefined
+      const known =
+        clients.length === 0 ? requests.flatMap(({ command }) => command ?? []) : undefined
       const { agreement, validity, ...others } = decisionMonitors(proposalsBy(protocol), known)
       const names: string[] = standardPropertiesOf(protocol).map(({ name }) => name)
       const monitors = [agreement, ...(hasValidity ? [validity] : []), ...Object.values(others)]

@@ -175,6 +175,14 @@ export class StateSpace<N extends AnyNode> {
     return this.#expand(state, sleepSet, allSlots)
   }
 
+  /** @internal Reports the transitions in which a node that is up gets a request, whatever the world allows. */
+  request(state: number, visitor: Visitor, slot: number, event: LocalEvent): void {
+    this.#visitor = visitor
+    this.#state = state
+    this.states.vectors.read(state, this.#vector)
+    this.#takeAll(slot, this.#lists.ofRequest(slot, this.#localIn(slot), event))
+  }
+
   /** The number of transitions that the sleep set has left out of the last expansion. */
   get skipped(): number {
     return this.#enabled.skipped

@@ -47,8 +47,10 @@ type StepEvent =
       /** The command's index in the list of commands. */
       readonly place: number
       readonly command: View
-      /** Set if one of the world's `clients` has chosen the command. `place` is then the length of the list. */
+      /** Set if the command is not in that list. `place` is then the length of the list. */
       readonly request?: RequestId
+      /** For a membership change or a repeat that the deep search has added: the command's bytes, in hexadecimal. */
+      readonly encoded?: string
     }
   /** `mine`: a miner finds a block. `sync`: the oldest record that was not durable becomes durable. `restart`: a crashed node restarts. */
   | { readonly kind: 'mine' | 'sync' | 'restart'; readonly node: NodeId }

@@ -1,5 +1,9 @@
 import type { AnyNode, NodeId, ParameterValues, Protocol } from '@quorate/protocol-api'
 import {
+  configurationsOf,
+  tooManyFaultyVoters,
+} from '@quorate/protocol-api/system-model/faulty-voters'
+import {
   assumptionBrokenBy,
   mustOutlast,
   nodesThat,
@@ -14,7 +18,7 @@ type Locals = ArrayLike<number>
 export class ToleratedCrashes {
   readonly #protocol: Protocol
   readonly #world: SharedWorld
-  readonly #nodes: readonly Pick<ExploredNode<AnyNode>, 'isUp'>[]
+  readonly #nodes: readonly Pick<ExploredNode<AnyNode>, 'isUp' | 'node'>[]
   readonly #parameters: ParameterValues
   /** The nodes that never restart, if `brokenByFaulty` may rule out their crash. */
   readonly #restricted: readonly NodeId[]
@@ -22,7 +26,7 @@ export class ToleratedCrashes {
   constructor(
     protocol: Protocol,
     world: SharedWorld,
-    nodes: readonly Pick<ExploredNode<AnyNode>, 'isUp'>[],
+    nodes: readonly Pick<ExploredNode<AnyNode>, 'isUp' | 'node'>[],
     parameters: ParameterValues,
   ) {
     this.#protocol = protocol
@@ -57,9 +61,27 @@ export class ToleratedCrashes {
     // The tolerance counts nodes, which says nothing about unequal stakes.
     for (const node of stakes ? [] : this.#down(locals)) {
       const faulty = [...byzantine, ...stopped, node]
-      if (mustOutlast(this.#protocol, nodes.length, faulty, this.#parameters)) stopped.push(node)
+      const isTolerated = mustOutlast(this.#protocol, nodes.length, faulty, this.#parameters)
+      if (isTolerated && this.leavesEnoughVoters(faulty, locals)) stopped.push(node)
     }
     return stopped
+  }
+
+  /**
+   * Whether each correct node's configuration tolerates these faulty nodes.
+   * @param requested further sets of voters, which may still come into force
+   */
+  leavesEnoughVoters(
+    faulty: readonly NodeId[],
+    locals: Locals,
+    requested: readonly (readonly NodeId[])[] = [],
+  ): boolean {
+    const { nodes, byzantine } = this.#world
+    const correct = nodes.flatMap((id) =>
+      byzantine.includes(id) ? [] : (this.#nodes[id]?.node(locals[id] as number) ?? []),
+    )
+    const configurations = [...configurationsOf(this.#protocol, correct), ...requested]
+    return !tooManyFaultyVoters(this.#protocol, configurations, faulty)
   }
 
   #down(locals: Locals): NodeId[] {

@@ -239,6 +239,16 @@ export interface WorldBounds {
    * such lies.
    */
   readonly lies?: number
+  /**
+   * The maximum number of membership changes, which are drawn during a run, relative to the current members. Only the
+   * deep search tries them.
+   */
+  readonly membershipChanges?: number
+  /**
+   * The maximum number of requests that arrive again, under the same id, after they have been answered. Only the deep
+   * search tries such repeats, and only for clients that retry.
+   */
+  readonly repeats?: number
   /** Max search depth, in events. */
   readonly depth?: number
   /** Max unique states. */

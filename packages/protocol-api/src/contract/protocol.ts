@@ -223,6 +223,12 @@ export interface Protocol<N extends AnyNode = AnyNode> extends ClientSpecificati
    */
   membershipOf?(node: N): Membership
   /**
+   * The view that a node is in, which some protocols call its round or term. In a Byzantine protocol, the deep search
+   * gives each view a partition of its own. By default, the view is the number in a node's state that rises before
+   * anything is decided, and that the node puts into most of its messages.
+   */
+  viewOf?(node: N): number
+  /**
    * A node's leader, term and applied index. A log protocol needs this function to serve clients as a real process. The
    * server uses the status to forward requests, and reports it in etcd's API.
    */

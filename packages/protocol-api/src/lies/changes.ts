@@ -103,7 +103,7 @@ function changesOf(part: Part, knowledge: Knowledge, random: Random): Change[] {
 }
 
 /** Whether another part can stand in for this value. Lengths tell values, digests and signatures apart. */
-function canReplace(other: Part, type: Type<unknown>, value: unknown): boolean {
+export function canReplace(other: Part, type: Type<unknown>, value: unknown): boolean {
   if (other.type !== type || (value !== undefined && type.equal(other.value, value))) return false
   const isBytes = value instanceof Uint8Array && value.length > 0
   return !isBytes || (other.value as Uint8Array).length === value.length

@@ -51,7 +51,8 @@ export function lieAbout(truth: unknown, sender: LyingSender): Lie | undefined {
   return undefined
 }
 
-function accepted(lie: Lie, truth: unknown, sender: LyingSender): Lie | undefined {
+/** The lie with its signatures and digests repaired. Undefined if it is malformed, or the receiver ignores it. */
+export function accepted(lie: Lie, truth: unknown, sender: LyingSender): Lie | undefined {
   if (!isWellFormed(sender.type, lie.message)) return undefined
   const result = repaired(lie, truth, sender)
   return result && !sender.type.equal(result.message, truth) ? result : undefined

@@ -90,6 +90,8 @@ export const worldShape: JsonShape = {
         duplications: count,
         blocks: count,
         lies: count,
+        membershipChanges: count,
+        repeats: count,
         depth: count,
         states: count,
       },

@@ -6,7 +6,7 @@
 export const exemptMembers: readonly { readonly because: string; readonly members: readonly string[] }[] = [
   {
     because: 'they are the implementation, and not its assumptions',
-    members: ['node', 'checkParameters', 'fastPath', 'mutants', 'roleOf', 'leader', 'membershipOf'],
+    members: ['node', 'checkParameters', 'fastPath', 'mutants', 'roleOf', 'leader', 'membershipOf', 'viewOf'],
   },
   {
     because: 'they say what must hold, and not under which faults',

@@ -22,6 +22,7 @@ import { Guard, isOfType, type ResultCheck, wrongResult } from './guard.ts'
 const resultTypes = {
   roleOf: 'string',
   statusOf: 'object',
+  viewOf: 'number',
   narrate: 'string',
   swarmSettings: 'object',
   triggerSwarmSettings: 'object',
