@@ -1,10 +1,12 @@
 /**
  * Does plain `quorate check` find bugs that nobody described to it? The protocols in `bugs/` declare no world,
- * invariant or attack. The search was tuned on those in `tuning`, and never on those in `held-out`.
+ * invariant or attack. The search was tuned on those in `tuning` and `membership`, and by now on those in `held-out`
+ * too. Never tune it on those in `further`.
  *
- * npm run bench -- bugs [--part tuning|held-out|fixed|planted|specifications|roles|mutants]... [--only NAME]... [--seeds 5]
+ * npm run bench -- bugs [--part tuning|held-out|membership|further|fixed|further-fixed|planted|specifications|roles|mutants]... [--only NAME]... [--seeds 5]
  *
- * The part `fixed` checks the same protocols with their fixes. A violation in a correct protocol is a false alarm, and
+ * The part `fixed` checks the protocols of `tuning` and `held-out` with their fixes, and `further-fixed` checks the
+ * others. A violation in a correct protocol is a false alarm, and
  * makes the benchmark fail.
  *
  * The part `specifications` checks an election, a set and a transaction commit, which declare their own properties.
@@ -52,7 +54,18 @@ const { values } = parseArgs({
     part: {
       type: 'string',
       multiple: true,
-      default: ['tuning', 'held-out', 'fixed', 'planted', 'specifications', 'roles', 'mutants'],
+      default: [
+        'tuning',
+        'held-out',
+        'membership',
+        'further',
+        'fixed',
+        'further-fixed',
+        'planted',
+        'specifications',
+        'roles',
+        'mutants',
+      ],
     },
     only: { type: 'string', multiple: true, default: isTiny ? ['paxos-last-promise'] : [] },
     seeds: { type: 'string', default: isTiny ? '1' : '5' },
@@ -70,9 +83,10 @@ const isWanted = (name: string) =>
   values.only.length === 0 || values.only.some((one) => name.startsWith(one))
 const print = (name: string, text: string) => console.log(`${name.padEnd(48)} ${text}`)
 
-for (const folder of ['tuning', 'held-out'])
+for (const folder of ['tuning', 'held-out', 'membership', 'further'])
   if (values.part.includes(folder)) await measureBugs(folder)
-if (values.part.includes('fixed')) await measureFixed()
+if (values.part.includes('fixed')) await measureFixed(['tuning', 'held-out'])
+if (values.part.includes('further-fixed')) await measureFixed(['membership', 'further'])
 if (values.part.includes('planted')) await measurePlanted()
 if (values.part.includes('specifications'))
   await measureMistakes('specifications', [election, orSet, twoPhaseCommit])
@@ -125,9 +139,9 @@ async function measureBugs(folder: string): Promise<void> {
   print('found', `${found} of ${files.length}`)
 }
 
-async function measureFixed(): Promise<void> {
+async function measureFixed(folders: readonly string[]): Promise<void> {
   console.log('\nfixed versions: one seed')
-  await checkCorrect([...filesIn('tuning'), ...filesIn('held-out')], { parameters: { fixed: 1 } })
+  await checkCorrect(folders.flatMap(filesIn), { parameters: { fixed: 1 } })
 }
 
 async function checkCorrect(files: readonly string[], options: CheckOptions): Promise<void> {
