@@ -1,7 +1,7 @@
 import type { Random } from '@quorate/primitives/random'
 import type { AnyNode } from '@quorate/protocol-api'
 import { argumentOf, deliver, kindOf, type LocalEvent, localEvent } from '../node/local-event.ts'
-import type { Liar } from './liar.ts'
+import type { LyingTwins } from './lying-twins.ts'
 import type { Moves } from './moves.ts'
 import { allSlots, type Network } from './round-network.ts'
 import { delivered, envelopeOf, type MadeMove, type Packet, type Run, senderOf } from './run.ts'
@@ -17,13 +17,13 @@ export class Deliveries<N extends AnyNode> {
   readonly #runner: Runner<N>
   readonly #random: Random
   readonly #moves: Moves<N>
-  readonly #liar: Liar<N>
+  readonly #lying: LyingTwins<N>
 
-  constructor(runner: Runner<N>, random: Random, moves: Moves<N>, liar: Liar<N>) {
+  constructor(runner: Runner<N>, random: Random, moves: Moves<N>, lying: LyingTwins<N>) {
     this.#runner = runner
     this.#random = random
     this.#moves = moves
-    this.#liar = liar
+    this.#lying = lying
   }
 
   /**
@@ -187,7 +187,7 @@ export class Deliveries<N extends AnyNode> {
     const { timing, world } = this.#runner.setup
     const mayForget = pending.length > maxPending && timing === 'free' && !world.links.areOrdered
     run.pending = mayForget ? pending.slice(-maxPending) : pending
-    this.#liar.endRound()
+    this.#lying.endRound()
   }
 
   /** Delivers the packet at an index. On an ordered link, the earlier messages are first delivered or lost. */
@@ -215,9 +215,9 @@ export class Deliveries<N extends AnyNode> {
     run.pending[index] = delivered
     const isLockstep = runner.setup.timing === 'lockstep'
     // In lockstep the true message must arrive too, after the lie.
-    const hasLied = this.#liar.replaces(envelope, to)
+    const hasLied = this.#lying.replaces(envelope, to)
     if (hasLied && (!isLockstep || run.isOver)) return true
-    this.#liar.echo(envelope, to)
+    this.#lying.echo(envelope, to)
     if (this.#moves.free(to, localEvent(deliver, envelope))) return true
     // A message that is ignored now may matter later. But most are stale, and trying them again is wasted.
     // A twin's message that would cause a withheld decision stays, so that the twin can still replace it.

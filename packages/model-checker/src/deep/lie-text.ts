@@ -92,4 +92,4 @@ function outlineOf(view: View): string {
   return `(${fields.join(', ')})`
 }
 
-const kindOf = (view: View) => String((view as { readonly kind?: View }).kind)
+const kindOf = (view: View) => (view as { readonly kind: string }).kind

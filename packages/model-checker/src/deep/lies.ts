@@ -125,18 +125,18 @@ export class Lies<N extends AnyNode> {
     )
     const isThorough = isLeader && run.decision !== 0
     let best: PreparedLie | undefined
-    let mostMisled = -1
+    let bestCount = -1
     let left = isThorough ? thoroughAttempts : 2 * attempts
     for (const candidate of lies.candidates()) {
-      if (left-- === 0 || mostMisled >= (isThorough ? receivers.length : 0)) break
+      if (left-- === 0 || bestCount >= (isThorough ? receivers.length : 0)) break
       const lie =
         (isLeader || lies.hasOtherValue(candidate)) && accepted(candidate, message, sender)
       if (!lie || lie.hasRejectedSignature) continue
       const prepared = this.#prepared(lie, twin, to)
       const misled = receivers.filter((node) => this.#misleads(run, prepared.envelope, truth, node))
-      if (misled.length > mostMisled) [best, mostMisled] = [prepared, misled.length]
+      if (misled.length > bestCount) [best, bestCount] = [prepared, misled.length]
     }
-    return best && { lie: best, misleads: isLeader && mostMisled > 0 }
+    return best && { lie: best, misleads: isLeader && bestCount > 0 }
   }
 
   /** Whether a node answers a lie, and otherwise than it answers the true message. */

@@ -2,7 +2,7 @@ import type { Random } from '@quorate/primitives/random'
 import { type AnyNode, maxOf, type Protocol } from '@quorate/protocol-api'
 import type { Configurations } from './configurations.ts'
 import { Deliveries } from './deliveries.ts'
-import { Liar } from './liar.ts'
+import { LyingTwins } from './lying-twins.ts'
 import { Moves } from './moves.ts'
 import { fieldPathsOf, NodeAbstractions } from './node-abstractions.ts'
 import { QuorumRounds } from './quorum-rounds.ts'
@@ -58,15 +58,15 @@ export class Rounds<N extends AnyNode> {
     this.#random = random
     this.#moves = new Moves(runner, random, onMove)
     this.#events = new RoundEvents(runner, random, this.#moves)
-    const liar = new Liar(runner, random, this.#moves)
-    this.#deliveries = new Deliveries(runner, random, this.#moves, liar)
+    const lying = new LyingTwins(runner, random, this.#moves)
+    this.#deliveries = new Deliveries(runner, random, this.#moves, lying)
     this.#parts = {
       runner,
       random,
       moves: this.#moves,
       events: this.#events,
       deliveries: this.#deliveries,
-      liar,
+      lying,
       protocol,
       maxFaulty: protocol?.resilience.maximumFaulty(setup.world.nodes.length) ?? 1,
       maxPhases: setup.timing === 'lockstep' ? Number.POSITIVE_INFINITY : 8,
@@ -88,7 +88,7 @@ export class Rounds<N extends AnyNode> {
       if (!network || !random.bernoulli(style.sameGroup)) {
         network = new RoundNetwork(runner, random, run, style, this.#parts.maxFaulty)
         this.#events.drawPreferredTimer()
-        this.#parts.liar.draw()
+        this.#parts.lying.draw()
       }
       const { decision, answered } = run
       let isStuck = false
@@ -191,7 +191,7 @@ export class Rounds<N extends AnyNode> {
     const { twins, commands } = this.#runner.setup
     if (draw < 0.3 && twins.count > 0 && commands.length > 0) return this.#submitEverywhere(network)
     if (draw < 0.42) return this.#submitInGroup(network, slot)
-    if (draw < 0.62) return this.#moves.crash(slot) || this.#parts.liar.unprompted(network)
+    if (draw < 0.62) return this.#moves.crash(slot) || this.#parts.lying.unprompted(network)
     return draw < 0.95 ? this.#deliveries.late() : this.#deliveries.duplicate()
   }
 

@@ -24,7 +24,7 @@ export class ViewRounds<N extends AnyNode> {
 
   /** Plays one view, or those up to the next that a twin leads. That costs as much as one event. Returns whether it ends. */
   play(): boolean {
-    const { runner, random, moves, liar, protocol } = this.#parts
+    const { runner, random, moves, lying, protocol } = this.#parts
     const { run } = moves
     const { cost, lies } = run
     const draw = run.decision === 0 ? 1 : random.next()
@@ -33,16 +33,16 @@ export class ViewRounds<N extends AnyNode> {
     for (let left = runner.setup.world.nodes.length; left > 0 && hasEnded; left -= 1) {
       const schedule = new ViewSchedule(this.#parts, this.#views, kind)
       const liesAboutCertificates = random.bernoulli(kind === 'partitioned' ? 0.1 : 0.9)
-      liar.drawForView(
+      lying.drawForView(
         liesAboutCertificates ? { view: schedule.view, views: this.#views } : undefined,
       )
       hasEnded = this.#playView(schedule)
       if (kind !== 'waiting' || schedule.isLed) break
     }
     // A block that conflicts with a committed one shows only once later views have committed it too.
-    const followsUp = kind !== 'partitioned' && liar.hasMisled && protocol?.shape === 'log'
+    const followsUp = kind !== 'partitioned' && lying.hasMisled && protocol?.shape === 'log'
     for (let left = followsUp ? followUpViews : 0; left > 0 && hasEnded; left -= 1) {
-      liar.onlyEcho()
+      lying.onlyEcho()
       hasEnded = this.#playView(new ViewSchedule(this.#parts, this.#views, 'calm'))
     }
     run.cost = Math.min(run.cost, cost + 1 + ((run.lies - lies) >> 1))
@@ -90,12 +90,12 @@ export class ViewRounds<N extends AnyNode> {
    * instead, or replace the vote that would complete a phase.
    */
   #deliver(schedule: ViewSchedule<N>, first: number): void {
-    const { runner, moves, deliveries, liar, maxPhases } = this.#parts
+    const { runner, moves, deliveries, lying, maxPhases } = this.#parts
     const { run } = moves
     const isLate = (packet: Packet) =>
       !runner.isCorrect(senderOf(packet)) &&
       runner.isCorrect(runner.recipients.of(envelopeOf(packet))) &&
-      !liar.targets(envelopeOf(packet))
+      !lying.targets(envelopeOf(packet))
     const only = (late: boolean): Network => ({
       letsThrough: (packet) => isLate(packet) === late && schedule.letsThrough(packet),
     })
@@ -130,13 +130,15 @@ export class ViewRounds<N extends AnyNode> {
       behind.find((slot) => events.timeOut(slot, (event) => this.#changesFields(slot, event))) ??
       behind.find((slot) => this.#deliverUnanswered(slot, schedule)) ??
       behind.find(retransmits)
-    if (moved !== undefined) slots.push(...slots.splice(slots.indexOf(moved), 1))
-    return moved !== undefined
+    if (moved === undefined) return false
+    slots.splice(slots.indexOf(moved), 1)
+    slots.push(moved)
+    return true
   }
 
   /** Delivers a message of the node's view that the node takes without an answer. A twin lies to make one. */
   #deliverUnanswered(slot: number, schedule: ViewSchedule<N>): boolean {
-    const { runner, moves, deliveries, liar } = this.#parts
+    const { runner, moves, deliveries, lying } = this.#parts
     const { run } = moves
     const views = this.#views
     const view = views.of(run, slot)
@@ -158,7 +160,7 @@ export class ViewRounds<N extends AnyNode> {
         views.ofMessage(lie) === view &&
         views.phaseOf(lie) === views.phaseOf(truth) &&
         isUnanswered(lie)
-      return runner.answers(run, slot, truth) && liar.sendsVariant(truth, slot, isWanted)
+      return runner.answers(run, slot, truth) && lying.sendsVariant(truth, slot, isWanted)
     })
   }
 

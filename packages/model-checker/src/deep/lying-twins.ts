@@ -13,7 +13,7 @@ interface Target<N extends AnyNode> {
 }
 
 /** Decides when the twins of the current run lie, and delivers their lies. */
-export class Liar<N extends AnyNode> {
+export class LyingTwins<N extends AnyNode> {
   readonly #runner: Runner<N>
   readonly #random: Random
   readonly #moves: Moves<N>
