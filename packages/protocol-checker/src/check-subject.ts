@@ -159,7 +159,7 @@ function listedWorld(
     name: data.name,
     number,
     givenParameters: changed.parameters,
-    what: withUsageErrors(() => worldText(protocol, data)),
+    what: withUsageErrors(() => worldText(protocol, data, true)),
     data,
     options,
     ...(data.large && wanted === undefined
@@ -186,7 +186,7 @@ export function derivedWorld({ deep }: CheckSubject, given: CheckWorld): Checked
     searchSetupOf(options)
     return {
       name: world.name,
-      what: worldText(protocol, world),
+      what: worldText(protocol, world, true),
       data: world,
       options,
       capped: true,

@@ -9,6 +9,7 @@ import { faultWords } from '@quorate/protocol-api/system-model/declared-faults'
 import { listText } from '@quorate/protocol-api/text/caption-text'
 import type { CheckedWorld, CheckSubject } from './check-subject.ts'
 import { untriedFaults, withLossesByDelay } from './untried-faults.ts'
+import { deepBounds } from './world-text.ts'
 
 export const combinedWorlds = 'runs that combine several configurations'
 
@@ -40,6 +41,11 @@ export function notCoveredBy(subject: CheckSubject, explored: readonly ExploredW
   return [
     'more nodes, requests or faults',
     ...faults.map((fault) => faultWords[fault]),
+    ...Object.entries(deepBounds).map(
+      ([name, noun]) =>
+        !none(({ bounds }) => bounds?.[name as keyof typeof deepBounds]) &&
+        `${noun}s, which only the deep search tries`,
+    ),
     ...listed('command', unusedCommands(protocol, explored)),
     ...listed(
       'timer',

@@ -7,15 +7,26 @@ import type { ClaimedRequest } from './claim.ts'
 import { conditionClauses } from './condition-text.ts'
 import { nodesServing, nodesServingClients, scopeOf, type WorldScope } from './world-scope.ts'
 
-/** A world in words, with the limits of its search. It leaves out the defaults of the disk and of the parameters. */
-export function worldText(protocol: Protocol, world: CheckWorld): string {
+/** The bounds that only the deep search uses, each with its noun. */
+export const deepBounds = {
+  lies: 'lie',
+  membershipChanges: 'membership change',
+  repeats: 'repeated request',
+} as const
+
+/**
+ * A world in words, with the limits of its search. It leaves out the defaults of the disk and of the parameters.
+ * @param isExhaustive also leaves out the bounds that an exhaustive search ignores
+ */
+export function worldText(protocol: Protocol, world: CheckWorld, isExhaustive = false): string {
   const scope = scopeOf(protocol, world)
   const { instantDisk: _, commandsPerKind: __, ...conditions } = scope.conditions
-  const { lies, membershipChanges, repeats, depth, states } = world.bounds ?? {}
+  const { bounds = {} } = world
+  const { depth, states } = bounds
   const limits = [
-    ...boundText(lies, 'lie'),
-    ...boundText(membershipChanges, 'membership change'),
-    ...boundText(repeats, 'repeated request'),
+    ...Object.entries(isExhaustive ? {} : deepBounds).flatMap(([name, noun]) =>
+      boundText(bounds[name as keyof typeof deepBounds], noun as string),
+    ),
     ...boundText(depth, 'event'),
     ...boundText(states, 'state'),
   ]

@@ -3,7 +3,7 @@ import { type LocalEvent, localEvent, propose } from '../node/local-event.ts'
 import { membershipChangeIds } from '../setup/membership-change-ids.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import { sameRequest } from '../world/linearizability.ts'
-import type { StepEffects } from '../world/step.ts'
+import type { Step, StepEffects } from '../world/step.ts'
 
 type Invoked = NonNullable<StepEffects['invoked']>
 
@@ -25,8 +25,9 @@ export class ExtraRequestCheck<N extends AnyNode> {
   }
 
   /** Call it after each step. */
-  note({ invoked, replies }: StepEffects): void {
+  note(step: Step, { invoked, replies }: StepEffects): void {
     if (invoked) this.#invoked.push(invoked)
+    if (this.#setup.byzantine.includes('node' in step ? step.node : step.to)) return
     for (const { request, outcome } of replies)
       if (outcome.kind === 'done') this.#answered.push(request)
   }

@@ -109,7 +109,7 @@ export function takeSteps<N extends AnyNode>(
         : step.kind === 'propose' && step.encoded !== undefined
           ? extraTransition(setup, space, state, step, extras)
           : transitionOf(space, state, step)
-    extras.note(effects)
+    extras.note(step, effects)
     state = next
     const nodes = nodesIn(setup.nodes, space, state)
     const time = timeIn(setup, situationOf(setup, space, state).locals)

@@ -18,16 +18,16 @@ export interface RunSoFar {
 const maxCertificates = 3
 const maxNumbers = 2
 
-/** A certificate has a collection of signatures. One inside a list is mostly signed by others, and cannot change. */
+/** A certificate has a list of signatures. One inside a list is mostly signed by others, and cannot change. */
 export function mayBeCertificate({ type, name, value }: Part): boolean {
   // A present option is two parts, and a list inside a record belongs to that record.
   const isCovered = type.present ? value !== undefined : type.element && name.includes('.')
-  return name !== '' && !name.includes('[]') && !isCovered && hasCollection(type)
+  return name !== '' && !name.includes('[]') && !isCovered && hasList(type)
 }
 
-function hasCollection({ present, element, keys, fields = {} }: Type<unknown>): boolean {
-  if (element ?? keys) return true
-  return present ? hasCollection(present) : Object.values(fields).some(hasCollection)
+function hasList({ present, element, fields = {} }: Type<unknown>): boolean {
+  if (element) return true
+  return present ? hasList(present) : Object.values(fields).some(hasList)
 }
 
 /**
@@ -69,7 +69,7 @@ export class CertificateLies {
       const numbers = random.shuffle(this.#inCertificate(lie).filter(isSingleNumber))
       const lies = numbers
         .slice(0, maxNumbers)
-        .map((number) => this.#changed(lie, number, 'changes', this.#run.view))
+        .map((number) => this.#changed(lie, number, 'changes', this.#viewAs(number)))
       lies.splice(random.bernoulli(0.7) ? lies.length : 0, 0, lie)
       yield* new Set(lies.filter(({ changes }) => changes.length > 0))
     }
@@ -114,6 +114,11 @@ export class CertificateLies {
     )
     if (fitting.length === 0) return lie
     return this.#changed(lie, part, 'replaces', this.#sender.random.pick(fitting).value)
+  }
+
+  #viewAs({ value }: Part): number | bigint {
+    const { view } = this.#run
+    return typeof value === 'bigint' && Number.isInteger(view) ? BigInt(view) : view
   }
 
   #changed(lie: Lie, part: Part, verb: string, value: unknown): Lie {

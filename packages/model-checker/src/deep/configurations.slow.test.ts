@@ -1,9 +1,12 @@
 import { longUnless } from '@quorate/primitives/testing/long-tier'
 import type { AnyNodeClass, Protocol } from '@quorate/protocol-api'
 import { expect, test } from 'vitest'
+import { searchSetupOf } from '../setup/search-setup.ts'
 import { worldOptions } from '../setup/world-options.ts'
 import { reconfiguration } from '../testing/reconfiguration.ts'
+import { configurationsIn } from './configurations.ts'
 import { DeepSearch } from './deep-search.ts'
+import { Runner } from './runner.ts'
 import { trialsOf } from './trials.ts'
 
 const protocol = reconfiguration as Protocol
@@ -33,4 +36,12 @@ for (const { name, node } of protocol.mutants)
 
 test('it finds nothing in the correct protocol', { tags: 'long' }, () => {
   expect(violatedSize(protocol.node, 2_000_000)).toBeUndefined()
+})
+
+test('members that change without requests.configure have their quorums, also with membershipOf', () => {
+  const membership = { voters: [0, 1], learners: [], oldVoters: [] }
+  const { configure: _, ...requests } = protocol.requests
+  const declared = { ...protocol, requests, membershipOf: () => membership }
+  const runner = new Runner(searchSetupOf(worldOptions(declared, { name: 'four', nodes: 4 })))
+  expect(configurationsIn(runner.setup, declared)?.at(runner.initial, 0)).toEqual([0b11, 0])
 })

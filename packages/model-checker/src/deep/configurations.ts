@@ -87,18 +87,18 @@ export class Configurations<N extends AnyNode> {
   }
 }
 
-/** Undefined if no node's quorums can differ from those of the cluster, or if a round cannot leave nodes out. */
+/** Undefined if no node's quorums can differ from those of the cluster. */
 export function configurationsIn<N extends AnyNode>(
   setup: SearchSetup<N>,
   protocol: Protocol<N> | undefined,
 ): Configurations<N> | undefined {
-  const { bounds, commands, byzantine, nodeClass, timing } = setup
-  const listsChanges = commands.some((one) => 'kind' in one && one.kind === 'other')
-  const mayDiffer =
-    Boolean(bounds.membershipChanges) ||
-    (byzantine.nodes.length === 0 &&
-      (protocol?.membershipOf ? listsChanges : hasStoredSets(nodeClass)))
-  return mayDiffer && timing !== 'lockstep' ? new Configurations(setup, protocol) : undefined
+  const { bounds, commands, byzantine, nodeClass } = setup
+  // Without `requests.configure`, the members change through the protocol's own commands, or by themselves.
+  const mayChange =
+    !protocol?.requests.configure || commands.some((one) => 'kind' in one && one.kind === 'other')
+  const mayDiffer = (protocol?.membershipOf && mayChange) || hasStoredSets(nodeClass)
+  const isWanted = bounds.membershipChanges || (mayDiffer && byzantine.nodes.length === 0)
+  return isWanted ? new Configurations(setup, protocol) : undefined
 }
 
 /** Whether the nodes keep sets of nodes on disk, which may change without a request. */

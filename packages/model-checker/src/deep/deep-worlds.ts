@@ -125,8 +125,7 @@ export function deepWorld(
       ...(isSynchronous && faults.losses && { losses: 'any' }),
       ...(faults.duplications && { duplications: 2 + growth }),
       ...(lies && { lies: (kind.views ? 16 : 4) * growth }),
-      // In lockstep, no request can be late, and a round cannot leave nodes out.
-      ...(!isSynchronous && clients.bounds),
+      ...clients.bounds,
     },
     ...(twinCount > 0 && {
       twins: twins.map((twin) => ({ node: twin, ...(isSynchronous && { second: sideOf(twin) }) })),
@@ -150,6 +149,8 @@ function clientsOf(
   random: Random,
 ): { commands: WorldCommand[]; chosen?: WorldClient[]; bounds: WorldBounds; words: unknown[] } {
   const { shape, requests, clients } = protocol
+  // In lockstep, no request can be late.
+  const repeats = protocol.synchrony === 'synchronous' ? {} : { repeats: 2 }
   if (hasOnlyOwnCommands(protocol) || (kind.ownCommands && hasOwnCommands(protocol))) {
     // A client that retries needs further requests for that.
     const perClient = (kind.sessions ? 4 : 2) + growth + (retries(protocol) ? 2 : 0)
@@ -157,7 +158,7 @@ function clientsOf(
     return {
       commands: [],
       chosen,
-      bounds: retries(protocol) ? { repeats: 2 } : {},
+      bounds: retries(protocol) ? repeats : {},
       words: [`${chosen.length} clients with ${perClient} requests each`],
     }
   }
@@ -171,13 +172,12 @@ function clientsOf(
   const own = hasSessions
     ? sessionRequests(protocol, nodes, twins, hasReads, random)
     : conflictingRequests(protocol, nodes, twins, hasReads, growth)
-  const hasChanges =
-    Boolean(kind.membership && requests.configure) && protocol.synchrony !== 'synchronous'
+  const hasChanges = Boolean(kind.membership && requests.configure)
   return {
     commands: own,
     bounds: {
       ...(hasChanges && { membershipChanges: 3 + growth }),
-      ...((hasReads || hasSessions) && { repeats: 2 }),
+      ...((hasReads || hasSessions) && repeats),
     },
     words: [
       hasSessions && 'several requests per client',

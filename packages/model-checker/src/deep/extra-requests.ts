@@ -66,7 +66,7 @@ export class ExtraRequests<N extends AnyNode> {
       )
     return moves.flatMap(({ slot, event, outcome: { invoked, command } }) => {
       if (!invoked || this.isChange(event) || !isRetried?.(command)) return []
-      if (!isAnswered(run.last, invoked) || isOvertaken(invoked)) return []
+      if (!this.#isAnswered(run.last, invoked) || isOvertaken(invoked)) return []
       return { slot, event: localEvent(propose, world.internRequest(command, invoked)) }
     })
   }
@@ -76,13 +76,17 @@ export class ExtraRequests<N extends AnyNode> {
     const { world, bounds } = this.#setup
     if (!bounds.repeats || kindOf(event) !== 'propose') return false
     const command = argumentOf(event)
-    return command >= world.commands.length && isAnswered(last, world.asked(command).request)
+    return command >= world.commands.length && this.#isAnswered(last, world.asked(command).request)
   }
-}
 
-function isAnswered(last: MadeMove | undefined, id: RequestId): boolean {
-  for (let move = last; move; move = move.before)
-    for (const { request, outcome } of move.outcome.replies)
-      if (outcome.kind === 'done' && sameRequest(request, id)) return true
-  return false
+  /** A client ignores the replies of Byzantine nodes. */
+  #isAnswered(last: MadeMove | undefined, id: RequestId): boolean {
+    const { byzantine, twins } = this.#setup
+    for (let move = last; move; move = move.before) {
+      if (move.outcome.replies.length === 0 || byzantine.includes(twins.nodeAt(move.slot))) continue
+      for (const { request, outcome } of move.outcome.replies)
+        if (outcome.kind === 'done' && sameRequest(request, id)) return true
+    }
+    return false
+  }
 }

@@ -1,12 +1,9 @@
-import type { AnyNode, NodeId } from '@quorate/protocol-api'
-import { tooManyFaultyVoters } from '@quorate/protocol-api/system-model/faulty-voters'
-import { argumentOf, localEvent, propose } from '../node/local-event.ts'
+import type { AnyNode } from '@quorate/protocol-api'
+import { localEvent, propose } from '../node/local-event.ts'
 import type { Configurations } from './configurations.ts'
+import type { MembershipChanges } from './membership-changes.ts'
 import { allSlots, RoundNetwork, type RoundStyle, type Slots } from './round-network.ts'
 import type { RoundParts } from './round-parts.ts'
-
-/** A protocol refuses the changes that it does not support, so several are tried. */
-const changeAttempts = 3
 
 /**
  * Rounds in which a node acts with as few others as its own configuration requires: it gets elected, and then takes
@@ -16,8 +13,14 @@ const changeAttempts = 3
 export class QuorumRounds<N extends AnyNode> {
   readonly #parts: RoundParts<N>
   readonly #configurations: Configurations<N>
+  readonly #changes: MembershipChanges<N>
 
-  constructor(parts: RoundParts<N>, configurations: Configurations<N>) {
+  constructor(
+    parts: RoundParts<N>,
+    configurations: Configurations<N>,
+    changes: MembershipChanges<N>,
+  ) {
+    this.#changes = changes
     this.#parts = parts
     this.#configurations = configurations
   }
@@ -30,10 +33,11 @@ export class QuorumRounds<N extends AnyNode> {
     const isNewLeader = leaders.length === 0 || random.bernoulli(0.6)
     const slot = random.pick(isNewLeader ? slots : leaders)
     if (isNewLeader) this.#elect(slot, style)
-    if (!this.#takesRequests(slot)) return
     const old = run.pending.length
+    // A node that refuses writes, such as a controller, may still take changes.
+    if (!this.#takesRequests(slot) && !this.#changes.submit(slot)) return
     for (let left = random.pick([0, 1, 1, 1, 2]); left > 0 && !run.isOver; left -= 1) {
-      const isChanged = random.bernoulli(0.7) && this.#changeMembers(slot)
+      const isChanged = random.bernoulli(0.7) && this.#changes.submit(slot)
       if (!isChanged) events.submit(slot)
     }
     if (random.bernoulli(0.3)) return
@@ -81,46 +85,5 @@ export class QuorumRounds<N extends AnyNode> {
     const { runner, random, moves, deliveries, maxFaulty, maxPhases } = this.#parts
     const network = new RoundNetwork(runner, random, moves.run, style, maxFaulty, group)
     deliveries.inPhases(network, first, random.bernoulli(0.2) ? random.below(5) : maxPhases, isDone)
-  }
-
-  /** The node gets a change that is drawn relative to its current members. */
-  #changeMembers(slot: number): boolean {
-    const { runner, random, moves, events, protocol } = this.#parts
-    const { run } = moves
-    const node = runner.node(slot)
-    const local = node.node(run.locals[slot] as number)
-    if (!protocol || !local || run.changes >= (runner.setup.bounds.membershipChanges ?? 0))
-      return false
-    const { learners = [] } = protocol.membershipOf?.(local) ?? {}
-    const members = this.#configurations.drawMembers(run, slot, random)
-    for (let attempt = 0; attempt < changeAttempts; attempt += 1) {
-      const voters = this.#drawVoters(members, node.self)
-      const hasTooManyTwins = tooManyFaultyVoters(protocol, [voters], runner.setup.byzantine.nodes)
-      if (voters.length === 0 || hasTooManyTwins) continue
-      const isLearner = (one: NodeId) =>
-        !voters.includes(one) && random.bernoulli(learners.includes(one) ? 0.8 : 0.15)
-      const others = runner.setup.world.nodes.filter(isLearner)
-      const event = runner.extraRequests.change(run, protocol, voters, others)
-      if (event === undefined || !runner.setup.world.serves(node.self, argumentOf(event)))
-        return false
-      if (!events.refuses(slot, event) && moves.costly(slot, event)) return true
-    }
-    return false
-  }
-
-  /** Mostly one node is added or removed, which may be the leader. A protocol may also allow larger changes. */
-  #drawVoters(members: readonly NodeId[], leader: NodeId): NodeId[] {
-    const { random, runner } = this.#parts
-    const { nodes } = runner.setup.world
-    const toggled = (changed: readonly NodeId[]) =>
-      nodes.filter((node) => members.includes(node) !== changed.includes(node))
-    const outside = nodes.filter((node) => !members.includes(node))
-    const draw = random.next()
-    if (draw < 0.1) return toggled([leader])
-    if (draw < 0.3) return nodes.filter(() => random.bernoulli(0.5))
-    if (draw < 0.6 && outside.length > 0) return toggled([random.pick(outside)])
-    if (draw < 0.7 && outside.length > 0)
-      return toggled([random.pick(outside), random.pick(members)])
-    return toggled([random.pick(members)])
   }
 }

@@ -62,7 +62,7 @@ export class RoundEvents<N extends AnyNode> {
       : this.#moves.costly(slot, localEvent(propose, command))
   }
 
-  /** Whether the node in a slot is down, or would refuse a request and do nothing else. */
+  /** Whether the node in a slot is down, or would refuse a request without sending a message. */
   refuses(slot: number, request: LocalEvent): boolean {
     const { run } = this.#moves
     if (!this.#runner.node(slot).isUp(run.locals[slot] as number)) return true

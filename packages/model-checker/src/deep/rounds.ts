@@ -3,6 +3,7 @@ import { type AnyNode, maxOf, type Protocol } from '@quorate/protocol-api'
 import type { Configurations } from './configurations.ts'
 import { Deliveries } from './deliveries.ts'
 import { LyingTwins } from './lying-twins.ts'
+import { MembershipChanges } from './membership-changes.ts'
 import { Moves } from './moves.ts'
 import { fieldPathsOf, NodeAbstractions } from './node-abstractions.ts'
 import { QuorumRounds } from './quorum-rounds.ts'
@@ -43,6 +44,7 @@ export class Rounds<N extends AnyNode> {
   readonly #deliveries: Deliveries<N>
   readonly #states: NodeAbstractions<N>
   readonly #quorumRounds: QuorumRounds<N> | undefined
+  readonly #changes: MembershipChanges<N> | undefined
   readonly #viewRounds: ViewRounds<N> | undefined
   readonly #slots: readonly number[]
 
@@ -72,7 +74,13 @@ export class Rounds<N extends AnyNode> {
       maxPhases: setup.timing === 'lockstep' ? Number.POSITIVE_INFINITY : 8,
     }
     this.#states = new NodeAbstractions(setup, fieldPathsOf(setup.nodeClass.state.fields), false)
-    this.#quorumRounds = configurations && new QuorumRounds(this.#parts, configurations)
+    const changes = configurations && new MembershipChanges(this.#parts, configurations)
+    // In lockstep, a round cannot leave nodes out.
+    this.#quorumRounds =
+      changes && setup.timing !== 'lockstep'
+        ? new QuorumRounds(this.#parts, configurations, changes)
+        : undefined
+    this.#changes = setup.bounds.membershipChanges ? changes : undefined
     this.#viewRounds = views && new ViewRounds(this.#parts, views)
     this.#slots = setup.nodes.map((_, slot) => slot)
   }
@@ -206,9 +214,10 @@ export class Rounds<N extends AnyNode> {
   /** Only the leader may take a request, so the client asks one node after the other. */
   #submitInGroup(network: RoundNetwork<N>, first: number): boolean {
     const { length } = this.#slots
+    const changes = this.#changes && this.#random.bernoulli(0.5) ? this.#changes : undefined
     return this.#slots.some((i) => {
       const slot = (first + i) % length
-      return (i === 0 || network.includes(slot)) && this.#events.submit(slot)
+      return (i === 0 || network.includes(slot)) && (changes ?? this.#events).submit(slot)
     })
   }
 

@@ -12,7 +12,7 @@ import { membershipStrategy, viewStrategies } from './strategies.ts'
 export type Entry<Kind = WorldKind> = readonly [kind: Kind, strategy: number, weight: number]
 
 /** A kind of world for any protocol. */
-export interface AnyKind extends Omit<WorldKind, 'nodes'> {
+interface AnyKind extends Omit<WorldKind, 'nodes'> {
   /** How many nodes it has more than the smallest cluster that tolerates a fault. */
   readonly moreNodes: number
 }
@@ -100,11 +100,15 @@ function withViews({ shape }: Protocol): Entry<AnyKind>[] {
 }
 
 /** The kinds of world that only some protocols get. */
-export function furtherKindsOf(protocol: Protocol): Entry<AnyKind>[] {
+function furtherKindsOf(protocol: Protocol): Entry<AnyKind>[] {
   const { family, synchrony, requests } = protocol
   if (synchrony === 'synchronous') return []
   if (family !== 'byzantine') return requests.configure ? [...withChanges] : []
   return [...(requests.configure ? withTwinsAndChanges : []), ...withViews(protocol)]
+}
+
+export function hasFurtherKinds(protocol: Protocol): boolean {
+  return furtherKindsOf(protocol).length > 0
 }
 
 const livenessWithCrashes: readonly Entry<AnyKind>[] = [

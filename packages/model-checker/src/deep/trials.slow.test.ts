@@ -5,6 +5,7 @@ import { variantNamed } from '@quorate/protocols/catalogue'
 import { expect, test } from 'vitest'
 import { worldOptions } from '../index.ts'
 import { searchSetupOf } from '../setup/search-setup.ts'
+import { viewStrategies } from './strategies.ts'
 import { defaultDeepSteps, type Trial, trialsOf } from './trials.ts'
 
 function passes(protocol: Protocol, count = 1, more: Partial<CheckWorld> = {}): Trial[] {
@@ -120,4 +121,12 @@ test('a synchronous protocol is searched in lockstep, with no more traitors than
   expect(traitors(worldsOf(protocol))).toEqual(['1'])
   const forTwo = passes(protocol, 1, { parameters: { traitors: 2 } })
   expect(traitors(forTwo.map(({ world }) => world))).toEqual(['1', '2'])
+})
+
+test('the worlds with many views keep their strategies in later passes', () => {
+  const trials = passes(named('pbft'), 8).filter(({ world }) => world.name.includes('many views'))
+  expect(trials.length).toBeGreaterThan(9)
+  expect(new Set(trials.map(({ strategy }) => strategy))).toEqual(
+    new Set(Object.values(viewStrategies)),
+  )
 })

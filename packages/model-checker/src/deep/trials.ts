@@ -21,7 +21,8 @@ import {
   type WorldKind,
 } from './deep-worlds.ts'
 import { firstTimeoutsOf, hostUseOf, startsAtRandom } from './host-use.ts'
-import { type Entry, furtherKindsOf, trialMixOf } from './trial-mix.ts'
+import { membershipStrategy } from './strategies.ts'
+import { type Entry, hasFurtherKinds, trialMixOf } from './trial-mix.ts'
 
 /** One deep search of one world. It is plain data, and independent of all others, so it can run anywhere. */
 export interface Trial extends Required<DeepSearchOptions> {
@@ -65,7 +66,7 @@ export function userSettingsOf({
  */
 export function defaultDeepSteps(protocol: Protocol): number {
   if (protocol.shape === 'chain') return 7_000_000
-  return furtherKindsOf(protocol).length > 0 ? 21_000_000 : 19_000_000
+  return hasFurtherKinds(protocol) ? 21_000_000 : 19_000_000
 }
 
 /** The steps of all short trials together. */
@@ -89,6 +90,8 @@ export interface Share {
   readonly heals: boolean
   /** Set for a world that was derived from a kind. */
   readonly isDerived?: true
+  /** Set if the world is made for this strategy. The strategies of other worlds change in later passes. */
+  readonly keepsStrategy?: boolean
 }
 
 /**
@@ -208,6 +211,7 @@ function passOf(
         share: ((1 - ofOwn) * weight) / totalWeight,
         heals,
         isDerived: true,
+        keepsStrategy: Boolean(kind.views || (kind.membership && strategy === membershipStrategy)),
       }
     })
   const own = ownWorlds.map((world) =>
@@ -226,7 +230,10 @@ function passOf(
     ...withEachStrategy(own, ofOwn, heals),
     ...more,
     ...(isLivenessFirst ? [] : healed),
-  ].flatMap((one) => withSettings(inputs, { ...one, strategy: one.strategy + (pass >> 1) }) ?? [])
+  ].flatMap((one) => {
+    const strategy = one.strategy + (one.keepsStrategy ? 0 : pass >> 1)
+    return withSettings(inputs, { ...one, strategy }) ?? []
+  })
 }
 
 /** Adds the user's settings, and the defaults of a derived world. Undefined if the protocol refuses that world's size. */

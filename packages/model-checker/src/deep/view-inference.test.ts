@@ -53,6 +53,7 @@ test('the view is the number that rises in states and messages, whatever its nam
   const views = inferred(20)
   expect(views?.ofNode(node)).toBe(2)
   expect(views?.ofMessage({ kind: 'x', p: 4, q: 5 } as never)).toBe(5)
+  expect(views?.ofMessage({ kind: 'x', p: 4, q: 5n } as never)).toBe(5)
   expect(views?.ofMessage({ kind: 'y', p: 7 } as never)).toBeUndefined()
 })
 

@@ -109,23 +109,31 @@ function risingNumber<N extends AnyNode>(
 }
 
 function stateNumbers<N extends AnyNode>({ nodeClass }: SearchSetup<N>, node: N): Part[] {
-  return partsOf({ fields: nodeClass.state.fields } as Type<unknown>, node).filter(isSingleNumber)
+  return numbersIn({ fields: nodeClass.state.fields } as Type<unknown>, node)
 }
 
 function messageNumbers<N extends AnyNode>({ nodeClass }: SearchSetup<N>, message: Message) {
-  return partsOf(nodeClass.schema.message as Type<unknown>, message).filter(isSingleNumber)
+  return numbersIn(nodeClass.schema.message as Type<unknown>, message)
+}
+
+function numbersIn(type: Type<unknown>, value: unknown): Part[] {
+  const numbers = partsOf(type, value).filter(isSingleNumber)
+  return numbers.map((part) => ({ ...part, value: Number(part.value) }))
 }
 
 /** Whether a part is a number outside any list, and not a node id. */
 export function isSingleNumber({ type, value, name }: Part): boolean {
   return (
-    typeof value === 'number' && !type.present && type.name !== 'nodeId' && !name.includes('[]')
+    (typeof value === 'number' || typeof value === 'bigint') &&
+    !type.present &&
+    type.name !== 'nodeId' &&
+    !name.includes('[]')
   )
 }
 
 function numberAt(value: unknown, path: Part['path']): number | undefined {
   const found = path.reduce((inner, key) => (inner as FieldObject | undefined)?.[key], value)
-  return found as number | undefined
+  return found === undefined ? undefined : Number(found)
 }
 
 /** The paths of these parts, with the most frequent first. */

@@ -1,4 +1,5 @@
 import type { RequestId } from '@quorate/protocol-api'
+import { firstClientAfter } from '../world/clients.ts'
 
 /**
  * The ids of the membership changes that the deep search may request. Each has a client of its own, whose number
@@ -9,6 +10,6 @@ export function membershipChangeIds(
   clients: number,
   changes = 0,
 ): RequestId[] {
-  const first = commands.reduce((next, { request }) => Math.max(next, request.client + 1), 0)
-  return Array.from({ length: changes }, (_, i) => ({ client: first + clients + i, sequence: 1 }))
+  const first = firstClientAfter(commands) + clients
+  return Array.from({ length: changes }, (_, i) => ({ client: first + i, sequence: 1 }))
 }

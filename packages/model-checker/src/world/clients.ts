@@ -1,7 +1,7 @@
 import { fromHex } from '@quorate/primitives/hex'
 import { Random } from '@quorate/primitives/random'
 import { OwnCommands } from '@quorate/properties/specification/own-commands'
-import type { ClientContext, NodeId, Protocol, WorldClient } from '@quorate/protocol-api'
+import type { ClientContext, NodeId, Protocol, RequestId, WorldClient } from '@quorate/protocol-api'
 import { plainKey } from '@quorate/protocol-api/plain-data/plain-content'
 import { argumentOf, type LocalEvent, localEvent, propose } from '../node/local-event.ts'
 import type { SharedWorld } from '../node/shared-world.ts'
@@ -15,6 +15,11 @@ export interface EnabledRequest {
   readonly node: NodeId | undefined
   /** Whether the client gives up on its previous request to send this one. */
   readonly givesUp: boolean
+}
+
+/** The lowest client number that follows those of these commands. */
+export function firstClientAfter(commands: readonly { readonly request: RequestId }[]): number {
+  return commands.reduce((next, { request }) => Math.max(next, request.client + 1), 0)
 }
 
 /** The clients of a world that choose their commands. What they have sent and received is part of the history. */
@@ -40,10 +45,7 @@ export class ExploredClients {
     const { node } = clients.find((one) => (one.node ?? 0) >= world.nodes.length) ?? {}
     if (node !== undefined)
       throw new RangeError(`a client of node ${node}: must be 0 to ${world.nodes.length - 1}`)
-    const first = world.commands.reduce(
-      (next, { request }) => Math.max(next, request.client + 1),
-      0,
-    )
+    const first = firstClientAfter(world.commands)
     this.ids = clients.map((_, i) => first + i)
     this.#clients = clients
     this.#commands = new OwnCommands(protocol)

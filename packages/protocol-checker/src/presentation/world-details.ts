@@ -41,7 +41,9 @@ function worldRow(
   const claim = claims.find((one) => one.world === name)
   const what =
     protocol &&
-    (claim ? scopeText(protocol, claim) : worldText(protocol, world.world as CheckWorld))
+    (claim
+      ? scopeText(protocol, claim)
+      : worldText(protocol, world.world as CheckWorld, world.certainty.kind !== 'sampled'))
   const sample = planned?.sampled
     ? `large, so only sampled: ${certaintyText(certainty)}; --world ${planned.number} searches it in full`
     : 'too large to explore in full, so searched breadth-first only in part'

@@ -13,8 +13,9 @@ const changesInRow = 4
 
 /** With swarm settings of its own, a protocol decides for itself when chaos changes its members. */
 export function getsMembershipEpisodes(protocol: Protocol): boolean {
-  const { requests, membershipOf, leader, clients } = protocol
-  const canAskLeader = leader !== undefined && clients?.asks !== 'all'
+  const { requests, membershipOf, leader, roles, clients } = protocol
+  // With a single role, no node is ever elected.
+  const canAskLeader = leader !== undefined && roles.length > 1 && clients?.asks !== 'all'
   return Boolean(
     requests.configure && membershipOf && canAskLeader && isDerived(protocol, 'swarmSettings'),
   )

@@ -30,6 +30,7 @@ const minBoundary = 5
 /** A partition begins when a counter is at most this far from the boundary. */
 const maxDistance = 3
 const pilotEventsPerCount = 60
+const duplicatesAll = 'duplicate:100%'
 
 /**
  * The simulations for the partitions that chaos hardly ever draws, and that need more requests than a world has: two in
@@ -162,8 +163,13 @@ function splitWithDuplicates(plan: Plan, random: Random): Scenario {
   const half = shuffledNodes(plan, random).slice(0, plan.nodes >> 1)
   const forMicros = partitionMicrosOf(plan)
   const when = during(0, forMicros)
-  const faults = [`partition:${half.join()}|rest${when}`, `duplicate:100%${when}`]
+  const faults = [`partition:${half.join()}|rest${when}`, `${duplicatesAll}${when}`]
   return withRecovery(plan, forMicros, faults)
+}
+
+/** In such a run, the messages of any long exchange double at each hop, so a storm says nothing about the protocol. */
+export function doublesEveryMessage({ faults = [] }: Scenario): boolean {
+  return faults.some((fault) => typeof fault === 'string' && fault.startsWith(duplicatesAll))
 }
 
 /** The run goes on after its faults, until the two sides have met again. */

@@ -25,7 +25,7 @@ import {
 import { atLeast } from '@quorate/simulator/sweep-rows/rates'
 import { type PropertyBehaviour, SpecificationProbe } from '../remarks/specification-probe.ts'
 import { AimedRuns } from './aimed-runs.ts'
-import { PartitionRuns } from './partition-runs.ts'
+import { doublesEveryMessage, PartitionRuns } from './partition-runs.ts'
 import { PromisedProgress } from './promised-progress.ts'
 import { addRefusals, type RefusedRuns, refusedRun } from './refused-runs.ts'
 import { drawScenario, type SimulationSubject } from './scenarios.ts'
@@ -317,7 +317,7 @@ export class SimulationBatch {
 
   #noteStorm(storm: MessageStorm | undefined): void {
     if (storm) this.#work += stormWork
-    this.#storm ??= storm
+    if (storm && !doublesEveryMessage(storm.scenario)) this.#storm ??= storm
   }
 
   #stormIn(experiment: Experiment): MessageStorm | undefined {

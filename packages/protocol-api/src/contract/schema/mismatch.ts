@@ -17,6 +17,7 @@ export function checkMatches(type: Type<unknown>, value: unknown, path: string):
 export function describeValue(value: unknown): string {
   if (typeof value === 'string') return `'${shortened(value, 20)}'`
   if (typeof value === 'function') return 'a function'
+  if (typeof value === 'bigint') return `${value}n`
   if (typeof value !== 'object' || value === null) return String(value)
   if (value instanceof Uint8Array) return 'a Uint8Array'
   return Array.isArray(value) ? 'an array' : 'an object'
