@@ -56,8 +56,35 @@ test('an exhaustive search says that it has not tried the changes of its world',
   const world = { name: 'two', nodes: 3, commands: [{ write: 'a' }] }
   const worlds = [{ ...world, bounds: { membershipChanges: 2 } }]
   const { name } = defineProtocol({ ...secondChange, name: 'own-changes', worlds } as never)
-  const { notCovered } = await check(name, { search: 'breadth-first' })
-  expect(notCovered).toContain('membership changes, which only the deep search tries')
+  const { leftOut } = await check(name, { search: 'breadth-first' })
+  expect(leftOut).toContain('membership changes, which only the deep search tries')
+})
+
+test('a declaration with only requests.configure keeps its writes', () => {
+  const { configure } = secondChange.requests
+  const members = { ...secondChange, name: 'only-configure', requests: { configure } }
+  const { requests } = defineProtocol(members as never)
+  const body = Uint8Array.of(1)
+  expect(requests.write?.(body)).toEqual({ kind: 'write', body })
+  expect(requests.configure?.([1], [])).toEqual({ kind: 'configure', voters: [1] })
+})
+
+class CountsWrites extends SecondChange {
+  override propose(_: unknown, request: RequestId): void {
+    if (++this.changes > 1) throw new Error('written twice')
+    this.host.reply(request, done)
+  }
+}
+
+test('a world with one request gets its repeat only within the bound', async () => {
+  const verdictWith = async (repeats: number) => {
+    const worlds = [{ name: 'one', nodes: 3, commands: [{ write: 'a' }], bounds: { repeats } }]
+    const members = { ...secondChange, name: `repeats-${repeats}`, node: CountsWrites, worlds }
+    const { name } = defineProtocol(members as never)
+    return (await check(name, { ...deep, world: 'one' })).verdict
+  }
+  expect(await verdictWith(1)).toBe('violated')
+  expect(await verdictWith(0)).not.toBe('violated')
 })
 
 /** Node 0 answers at once. Each other node notes the request only after the order of node 0. */

@@ -117,7 +117,9 @@ function textOf(source: TraceSource, path: string): string {
 function counterexample(path: string, text: string, flags: ReplayFlags): Promise<number> {
   for (const mode of ['events', 'past', 'order', 'concurrency'] as const) {
     if (flags[mode] !== undefined)
-      throw new UsageError(`--${mode}: a counterexample has steps, and no events: give it a trace`)
+      throw new UsageError(
+        `--${mode}: a counterexample has steps, and no events: use --diagram to see every step`,
+      )
   }
   if (typeof flags.diagram === 'string')
     throw new UsageError(

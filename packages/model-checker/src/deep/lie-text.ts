@@ -16,8 +16,8 @@ export function lieText(
   type: Type<unknown>,
   correctSignerOf: (bytes: Uint8Array) => NodeId | undefined,
 ): string {
-  const text =
-    changes.map(changeText).join(', and ') || 'sends the message of another node as its own'
+  const { kind } = message as { readonly kind: string }
+  const text = changes.map(changeText).join(', and ') || `copies another node's ${kind}`
   if (hasRejectedSignature) return `${text}, and the message has an invalid signature`
   // Only the receiver's check shows what a signature covers, so an unchecked signature is not called invalid.
   const signers = partsOf(type, message)

@@ -200,7 +200,18 @@ export class Rounds<N extends AnyNode> {
     if (draw < 0.3 && twins.count > 0 && commands.length > 0) return this.#submitEverywhere(network)
     if (draw < 0.42) return this.#submitInGroup(network, slot)
     if (draw < 0.62) return this.#moves.crash(slot) || this.#parts.lying.unprompted(network)
-    return draw < 0.95 ? this.#deliveries.late() : this.#deliveries.duplicate()
+    if (draw < 0.95) return this.#deliveries.late()
+    return this.#repeatAny() || this.#deliveries.duplicate()
+  }
+
+  /** Any answered request arrives again, whatever its node then does. */
+  #repeatAny(): boolean {
+    const { run } = this.#moves
+    const mayRepeat = run.answered !== 0 && this.#runner.setup.bounds.repeats
+    if (!mayRepeat || !this.#random.bernoulli(0.5)) return false
+    const repeats = this.#runner.extraRequests.repeats(run)
+    const repeat = repeats.length > 0 ? this.#random.pick(repeats) : undefined
+    return repeat !== undefined && this.#moves.costly(repeat.slot, repeat.event)
   }
 
   /** The node that moved last is more likely, since several events at one node make it differ from the others. */

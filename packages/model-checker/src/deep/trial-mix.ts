@@ -46,10 +46,11 @@ const withConfigurations: readonly Entry<AnyKind>[] = [
   [{ ...crashes, moreNodes: 1, membership: true }, 0, 4],
 ]
 
-/** Some changes go wrong only in a small cluster, and others need several spare nodes. */
+/** Some changes go wrong only in a small cluster, and others need several spare nodes, or a snapshot. */
 const withChanges: readonly Entry<AnyKind>[] = [
-  [{ ...crashes, moreNodes: 1, membership: true }, membershipStrategy, 2.5],
+  [{ ...crashes, moreNodes: 1, membership: true }, membershipStrategy, 2],
   [{ ...crashes, membership: true }, membershipStrategy, 1.2],
+  [{ ...crashes, moreNodes: 1, membership: true, smallCounts: true }, membershipStrategy, 1.2],
   [{ ...crashes, moreNodes: 2, membership: true, reads: true }, membershipStrategy, 1.5],
 ]
 

@@ -75,7 +75,7 @@ export const declarationTable: Record<Member, Row> = {
   leader: [text, 'the role that `crash:leader` targets'],
   membershipOf: [callback, "a node's `{ voters, learners, oldVoters }`, which faults can target. `check` draws its membership changes and its quorums from it"],
   viewOf: [callback, "for a Byzantine protocol: a node's current view or round. The deep search gives each view [a partition of its own](verdicts.md#views)", "inferred from the numbers in the node's state and messages"],
-  requests: [fields<'requests'>({ propose: callback, write: callback, read: callback, submit: callback, pay: callback, configure: callback, transfer: callback }), "functions that turn a workload's requests into your commands", 'derived from the commands `propose`, `write` and `read`, if your schema has them'],
+  requests: [fields<'requests'>({ propose: callback, write: callback, read: callback, submit: callback, pay: callback, configure: callback, transfer: callback }), "functions that turn a workload's requests into your commands", 'derived from the commands `propose`, `write` and `read`, if your schema has them. That also holds if you declare only `configure` or `transfer`'],
   clients: [fields<'clients'>({ asks: oneOf('one', 'all'), matchingReplies: callback, signs: flag }, 'matchingReplies'), 'how clients [protect themselves from Byzantine nodes](protocol-definition.md#clients-of-a-byzantine-log)', 'a client asks one node, accepts its reply, and does not sign'],
   proposedValues: [list(text), 'the values that clients may propose', 'any text'],
   commands: [{ type: ['array', 'function'] }, '[the commands that clients send](protocol-definition.md#commands): a list of examples, or a function that draws a command', 'drawn from the schema'],

@@ -93,7 +93,6 @@ export function defineProtocol<N extends AnyNode, Result = Uint8Array, ModelStat
   const ofRoles = roles && namingErrors(members, () => membersFromRoles(roles, members as never))
   checkTriggers(members)
   checkSometimes(members)
-  const requests = declaration.requests ?? requestsOf(declaration)
   const defaults = {
     ...defaultsOf<N>(members, roles),
     swarmSettings: ((random, settled) =>
@@ -107,10 +106,10 @@ export function defineProtocol<N extends AnyNode, Result = Uint8Array, ModelStat
     ...defaults,
     ...members,
     roles: roles ? defaults.roles : ((members.roles as readonly string[]) ?? defaults.roles),
-    requests,
     // A JavaScript program may leave out the jumps.
     clocks: withJumps(members.clocks ?? defaults.clocks),
     ...callbacks,
+    requests: completeRequests(declaration, callbacks.requests),
     [derivedMembers]: derived,
   }
   for (const member of [...followFromDeclaration, ...followFromRoles])
@@ -252,11 +251,19 @@ function checkMembers(members: Partial<ProtocolDeclaration>, prototype: object |
   }
 }
 
+/** Requests that only manage the cluster do not replace the derived ones, since no client would be left. */
+function completeRequests(declaration: ProtocolDeclaration, requests?: RequestForms): RequestForms {
+  if (!requests) return requestsOf(declaration)
+  const { configure, transfer, write, read, propose, submit, pay } = requests
+  if (!(configure ?? transfer) || (write ?? read ?? propose ?? submit ?? pay)) return requests
+  return Object.assign(Object.create(requests), requests, requestsOf(declaration, true))
+}
+
 /**
- * The requests for which the class has a command: `propose: { value }`, `write` and `read: { body
- * }`.
+ * The requests for which the class has a command: `propose: { value }`, `write` and `read: { body }`.
+ * @param skipsOthers leaves out a command that has other fields, instead of refusing it
  */
-function requestsOf(declaration: ProtocolDeclaration): RequestForms {
+function requestsOf(declaration: ProtocolDeclaration, skipsOthers = false): RequestForms {
   const { name, node } = declaration
   const isOwn = declaresCommands(declaration)
   const type = node.schema.command as Type<unknown> & { readonly kinds: readonly string[] }
@@ -267,7 +274,7 @@ function requestsOf(declaration: ProtocolDeclaration): RequestForms {
     try {
       encode(type, command(new Uint8Array(1)))
     } catch {
-      if (isOwn) return undefined
+      if (isOwn || skipsOthers) return undefined
       throw new RangeError(
         `${name}: its command ${kind} has fields other than ${field}: declare a model or commands for it, or say in requests how to build it`,
       )

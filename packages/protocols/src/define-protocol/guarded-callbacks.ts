@@ -145,9 +145,11 @@ function guardedTrigger<N extends AnyNode>(trigger: Trigger<N>, guard: Guard): o
 }
 
 function checkMembership(result: unknown): void {
-  const { voters, learners, oldVoters } = (result ?? {}) as Partial<Membership>
-  if (![voters, learners, oldVoters].every(Array.isArray))
-    throw wrongResult(result, '{ voters, learners, oldVoters }, each an array of nodes')
+  const missing = (['voters', 'learners', 'oldVoters'] as const).find(
+    (name) => !Array.isArray((result as Partial<Membership> | undefined)?.[name]),
+  )
+  const shape = '{ voters, learners, oldVoters }, each an array of nodes'
+  if (missing) throw wrongResult(result, `${shape}. It has no array ${missing}`)
 }
 
 function guardedRequests(requests: RequestForms, command: object, guard: Guard): RequestForms {
