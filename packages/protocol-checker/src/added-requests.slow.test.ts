@@ -60,6 +60,37 @@ test('an exhaustive search says that it has not tried the changes of its world',
   expect(leftOut).toContain('membership changes, which only the deep search tries')
 })
 
+test.for([
+  { name: 'completes-changes', outcome: done, reached: true },
+  {
+    name: 'refuses-changes',
+    outcome: { kind: 'refused', reason: 'no', leader: 0 },
+    reached: false,
+  },
+] as const)('the evidence says whether a change was completed: $name', async (row) => {
+  class Answers extends SecondChange {
+    override propose({ kind }: { kind: string }, request: RequestId): void {
+      this.changes += 1
+      this.host.reply(request, kind === 'configure' ? row.outcome : done)
+    }
+  }
+  const { name } = defineProtocol({ ...secondChange, name: row.name, node: Answers } as never)
+  const { evidence } = await check(name, deep)
+  expect(evidence).toContainEqual({ name: 'a completed membership change', reached: row.reached })
+})
+
+test.for([
+  [{ membershipOf: () => ({ voters: [0], learners: [] }) }, 'membershipOf', 'no array oldVoters'],
+  [{ viewOf: () => 1n }, 'viewOf', 'it returned 1n, but must return a number'],
+] as const)('an unusable result is described: %#', ([members, member, message]) => {
+  const protocol = defineProtocol({
+    ...secondChange,
+    name: `bad-${member.toLowerCase()}`,
+    ...members,
+  } as never)
+  expect(() => protocol[member]?.({} as never)).toThrow(message)
+})
+
 test('a declaration with only requests.configure keeps its writes', () => {
   const { configure } = secondChange.requests
   const members = { ...secondChange, name: 'only-configure', requests: { configure } }

@@ -149,7 +149,7 @@ describe('quorate replay of a counterexample', () => {
   test('refuses flags about events', async () => {
     const path = written()
     for (const [flags, reason] of [
-      [['--events', '1-2'], '--events: a counterexample has steps, and no events'],
+      [['--events', '1-2'], '--events: a counterexample has steps, and no events: use --diagram'],
       [['--past', '3'], '--past: a counterexample has steps, and no events'],
       [
         ['--diagram', '1-2'],

@@ -271,7 +271,8 @@ export class DeepSearch<N extends AnyNode> {
 
   /** The witnesses that the world allows. */
   #evidence(): Evidence[] {
-    const { setup, hasDecidedAfterTimeout, hasDecidedAfterRestart } = this.#runner
+    const { setup, hasDecidedAfterTimeout, hasDecidedAfterRestart, hasCompletedChange } =
+      this.#runner
     const { timeouts, crashes, restarts } = setup.budgets
     const shape = this.#options.protocol?.shape
     const decides = shape === 'decision' || shape === 'log'
@@ -286,6 +287,7 @@ export class DeepSearch<N extends AnyNode> {
         hasDecidedAfterRestart,
         decides && crashes.limit > 0 && restarts.limit > 0,
       ],
+      [witnesses.completedChange, hasCompletedChange, Boolean(setup.bounds.membershipChanges)],
       [witnesses.conflictingMessages, this.#hasEquivocation, setup.byzantine.nodes.length > 0],
     ] as const
     return all

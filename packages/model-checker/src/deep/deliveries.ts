@@ -219,9 +219,9 @@ export class Deliveries<N extends AnyNode> {
     if (hasLied && (!isLockstep || run.isOver)) return true
     this.#lying.echo(envelope, to)
     if (this.#moves.free(to, localEvent(deliver, envelope))) return true
-    // A message that is ignored now may matter later. But most are stale, and trying them again is wasted.
     // A twin's message that would cause a withheld decision stays, so that the twin can still replace it.
     const isWithheld = !runner.isCorrect(senderOf(packet)) && runner.answers(run, to, envelope)
+    // A message that is ignored now may matter later. But most are stale, and trying them again is wasted.
     if (
       this.#random.bernoulli(0.5) ||
       isWithheld ||

@@ -41,6 +41,10 @@ export class ExtraRequests<N extends AnyNode> {
     return this.#voters.has(event)
   }
 
+  isChangeId(id: RequestId): boolean {
+    return this.#changeIds.some((one) => sameRequest(one, id))
+  }
+
   isExtra(last: MadeMove | undefined, event: LocalEvent): boolean {
     return this.isChange(event) || this.isRepeat(last, event)
   }

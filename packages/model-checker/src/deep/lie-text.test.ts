@@ -56,3 +56,8 @@ test('a certificate with another number is said to keep the signatures in its li
     `${change}, but keeps the old signatures of node 1 and node 2`,
   )
 })
+
+test('a copied message is named by its kind', () => {
+  const lie = { message: { kind: 'prepare', ...truth }, changes: [] }
+  expect(lieText(lie, type, () => undefined)).toBe("copies another node's prepare")
+})

@@ -51,6 +51,7 @@ export class Runner<N extends AnyNode> {
   withholds: 'nothing' | 'the same decision' | 'twins too' = 'nothing'
   hasDecidedAfterTimeout = false
   hasDecidedAfterRestart = false
+  hasCompletedChange = false
   #steps = 0
   readonly #ownEvents: BoundedEvents<N>
   readonly #lockstep: Lockstep<N> | undefined
@@ -354,8 +355,11 @@ export class Runner<N extends AnyNode> {
   }
 
   #noteResults(run: Run, slot: number, { outputs, replies }: StepOutcome): void {
-    for (const { request, outcome } of replies)
-      if (outcome.kind === 'done') run.answered |= 1 << request.client
+    for (const { request, outcome } of replies) {
+      if (outcome.kind !== 'done') continue
+      run.answered |= 1 << request.client
+      this.hasCompletedChange ||= this.extraRequests.isChangeId(request)
+    }
     for (const output of outputs) {
       if (output.kind === 'committed') run.highestIndex = Math.max(run.highestIndex, output.index)
       if (output.kind === 'decided') {
