@@ -239,15 +239,20 @@ test('in format 2, a misplaced snapshot is found by comparing it with the other 
   await nodes.start(0)
   await nodes.start(1, '--param snapshotEntries=1000')
   await nodes.start(2)
-  const writeAndStop = async () => {
-    await nodes.fill('k', 20)
+  const writeAndStop = async (afterIndex: number) => {
+    const raft = nodes.at(0).host.node as Raft
+    // A snapshot is written in the background, so a fixed number of writes may not complete one.
+    do await nodes.fill('k', 20)
+    while (raft.snapshotIndex <= afterIndex)
     await nodes.agree()
     await nodes.stop(0)
+    return raft.lastIndex
   }
-  await writeAndStop()
+  const lastIndex = await writeAndStop(0)
   const earlier = readFileSync(filesIn(nodes.directory(0), 'snapshot-')[0] as string)
   await nodes.start(0)
-  await writeAndStop()
+  // The first entries after a restart may be no-ops, which leave the store as it was.
+  await writeAndStop(lastIndex + 5)
   await nodes.stopAll()
   for (const path of filesIn(nodes.directory(0), 'snapshot-')) writeFileSync(path, earlier)
   await expect(find(nodes.directory(0), nodes.directory(1))).rejects.toThrow(
