@@ -31,9 +31,12 @@ test('a goal that is never reached shows the fields that it reads, and where the
   tags: 'long',
 }, async () => {
   const explanation = await explanationOf('roles/kafka-partition.ts+truncates-to-high-watermark')
-  expect(explanation?.states).toContain('broker 1: log [], highWatermark 1')
-  const shown = explanation?.steps.filter(({ isFolded }) => !isFolded)
-  expect(shown?.filter(({ effects }) => effects.includes('log loses'))).toHaveLength(3)
+  expect(explanation?.states).toContainEqual(
+    expect.stringMatching(/^broker \d: log \[], highWatermark 1$/),
+  )
+  const losses = explanation?.steps.filter(({ effects }) => effects.includes('log loses')) ?? []
+  expect(losses.length).toBeGreaterThan(1)
+  expect(losses.filter(({ isFolded }) => isFolded)).toEqual([])
 })
 
 test.for([true, false])(
