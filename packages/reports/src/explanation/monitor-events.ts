@@ -123,13 +123,29 @@ function described(calls: readonly Call[], hasTime: boolean): ExplainedEvent[] {
   return calls.map(({ step, method, event }) => ({
     step,
     ...(hasTime && { timeMicros: event.nowMicros }),
-    text: callText(method, event),
+    text: callText(method, event, event.client !== undefined && isAmbiguous(event, calls)),
   }))
 }
 
-function callText(method: ObserverMethod, event: Call['event']): string {
+/** Without the events that send them, two equal commands of one client would read like one request. */
+function isAmbiguous(
+  { client, sequence, command }: Call['event'],
+  calls: readonly Call[],
+): boolean {
+  const alike = calls.filter(
+    ({ event }) =>
+      event.client === client && plainValueWords(event.command) === plainValueWords(command),
+  )
+  return (
+    alike.some(({ event }) => event.sequence !== sequence) &&
+    alike.every(({ method }) => method !== 'requested')
+  )
+}
+
+function callText(method: ObserverMethod, event: Call['event'], showsSequence: boolean): string {
   const node = nodeName(event.roles, event.node)
-  const request = () => plainValueWords(event.command)
+  const request = () =>
+    plainValueWords(event.command) + (showsSequence ? ` (request ${event.sequence})` : '')
   switch (method) {
     case 'requested':
       return `client ${event.client} sends ${request()} to ${node}`

@@ -136,8 +136,9 @@ export function monitorVerdicts(
   const sequences = new Map<string, number>()
   return rowsUnder('Events that contradict it', report).map((row) => {
     const [, seconds = '0', text = ''] = /^ +\d+ +(?:([\d.]+) s +)?(.*)$/.exec(row) ?? []
-    const [method, name, fields] = callOf(text)
-    const id = JSON.stringify([fields.client, fields.command])
+    const [number = ''] = / \(request \d+\)(?=: )/.exec(text) ?? []
+    const [method, name, fields] = callOf(text.replace(number, ''))
+    const id = JSON.stringify([fields.client, fields.command, number])
     if (method === 'requested' || !sequences.has(id)) sequences.set(id, sequences.size + 1)
     const common = { nodes: [...names.keys()], roles, byzantine: [], sequence: sequences.get(id) }
     const event = {
