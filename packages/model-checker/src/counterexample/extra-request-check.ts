@@ -1,9 +1,10 @@
-import { type AnyNode, decode, fromHex, type RequestId, type Type } from '@quorate/protocol-api'
+import type { AnyNode, RequestId, Type } from '@quorate/protocol-api'
 import { type LocalEvent, localEvent, propose } from '../node/local-event.ts'
 import { membershipChangeIds } from '../setup/membership-change-ids.ts'
 import type { SearchSetup } from '../setup/search-setup.ts'
 import { sameRequest } from '../world/linearizability.ts'
 import type { Step, StepEffects } from '../world/step.ts'
+import { decodePayload } from './step-payload.ts'
 
 type Invoked = NonNullable<StepEffects['invoked']>
 
@@ -36,7 +37,7 @@ export class ExtraRequestCheck<N extends AnyNode> {
   eventOf(id: RequestId | undefined, encoded: string): LocalEvent | undefined {
     const { world, bounds, nodeClass, isRetried } = this.#setup
     const type = nodeClass.schema.command as Type<unknown>
-    const command = decoded(type, encoded)
+    const command = decodePayload(type, encoded)
     if (!id || command === undefined) return undefined
     const earlier = this.#invoked.find(({ request }) => sameRequest(request, id))
     const isAllowed = earlier
@@ -46,13 +47,5 @@ export class ExtraRequestCheck<N extends AnyNode> {
         ++this.#repeats <= (bounds.repeats ?? 0)
       : this.#changeIds.some((one) => sameRequest(one, id))
     return isAllowed ? localEvent(propose, world.internRequest(command, id)) : undefined
-  }
-}
-
-function decoded(type: Type<unknown>, hex: string): unknown {
-  try {
-    return decode(type, fromHex(hex))
-  } catch {
-    return undefined
   }
 }

@@ -1,5 +1,4 @@
 import { maxOf } from '@quorate/primitives/long-lists'
-import { decode, fromHex } from '@quorate/protocol-api'
 import type { Micros, NodeId } from '@quorate/protocol-api/contract/identity'
 import type { AnyNode } from '@quorate/protocol-api/contract/machine'
 import { situationOf } from '../liveness/fair-run.ts'
@@ -15,6 +14,7 @@ import type { ActorStates } from '../world/actor-states.ts'
 import type { HistoryVariable } from '../world/history.ts'
 import { describeStep, type Step, type StepEffects } from '../world/step.ts'
 import { ExtraRequestCheck } from './extra-request-check.ts'
+import { decodePayload } from './step-payload.ts'
 
 /** A replayed step, its effects, and the state after it. */
 export interface ReplayedStep<N extends AnyNode> extends StepEffects {
@@ -221,12 +221,8 @@ function lieTransition<N extends AnyNode>(
   const refuse = (why: string) => new ImpossibleStep(`cannot happen, ${why}: ${describeStep(step)}`)
   if (!bounds.lies || !twins.isTwin(step.node) || !world.nodes.includes(step.to))
     throw refuse('since the world has no such lies')
-  let message: unknown
-  try {
-    message = decode(nodeClass.schema.message, fromHex(step.encoded))
-  } catch {
-    throw refuse('since it is no message of the protocol')
-  }
+  const message = decodePayload(nodeClass.schema.message, step.encoded)
+  if (message === undefined) throw refuse('since it is no message of the protocol')
   const envelope = world.envelopes.intern(step.node, step.to, message)
   if (signatures.isForged(envelope)) throw refuse('since it forges a signature')
   const sent = [envelopeView(setup, envelope)]

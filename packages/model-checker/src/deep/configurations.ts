@@ -9,6 +9,7 @@ import type {
 } from '@quorate/protocol-api'
 import { extendsBuiltIn } from '@quorate/protocol-api/contract/built-in-parts'
 import type { SearchSetup } from '../setup/search-setup.ts'
+import { FieldsCache } from './fields-cache.ts'
 import type { Run } from './run.ts'
 
 /** A bit for each node. */
@@ -23,35 +24,24 @@ type Reader = (value: unknown) => Iterable<NodeId> | undefined
  */
 export class Configurations<N extends AnyNode> {
   readonly #setup: SearchSetup<N>
-  readonly #setsOf: (node: N) => readonly (Iterable<NodeId> | undefined)[]
-  /** By slot, and by the id of the node's fields. */
-  readonly #known: Map<number, readonly Members[]>[]
+  readonly #sets: FieldsCache<N, readonly Members[]>
 
   constructor(setup: SearchSetup<N>, protocol: Protocol<N> | undefined) {
     const readers = storedSetsOf(setup.nodeClass)
     this.#setup = setup
-    this.#setsOf = (node) => {
+    this.#sets = new FieldsCache<N, readonly Members[]>(setup.nodes, [], (explored, local) => {
+      const node = explored.node(local) as N
       const membership = protocol?.membershipOf?.(node)
-      return membership
+      const sets = membership
         ? [membership.voters, membership.oldVoters]
         : readers.map((read) => read(node))
-    }
-    this.#known = setup.nodes.map(() => new Map())
+      return sets.map((set) => bitsOf(set ?? []))
+    })
   }
 
   /** The sets in a fixed order, some of which may be empty. A node that is down has no sets. */
   at(run: Run, slot: number): readonly Members[] {
-    const node = this.#setup.nodes[slot] as SearchSetup<N>['nodes'][number]
-    const local = run.locals[slot] as number
-    const fields = node.fieldsOf(local)
-    if (fields < 0) return []
-    const known = this.#known[slot] as Map<number, readonly Members[]>
-    let sets = known.get(fields)
-    if (!sets) {
-      sets = this.#setsOf(node.node(local) as N).map((set) => bitsOf(set ?? []))
-      known.set(fields, sets)
-    }
-    return sets
+    return this.#sets.at(run, slot)
   }
 
   /** One of a node's sets, or the whole cluster if it has none. */

@@ -169,12 +169,12 @@ function clientsOf(
   // Without outputs, only a read can show that a write went wrong.
   const hasReads = Boolean((kind.reads || shape === 'none') && isTrusted && requests.read)
   const hasSessions = kind.sessions && isTrusted
-  const own = hasSessions
+  const commands = hasSessions
     ? sessionRequests(protocol, nodes, twins, hasReads, random)
     : conflictingRequests(protocol, nodes, twins, hasReads, growth)
   const hasChanges = Boolean(kind.membership && requests.configure)
   return {
-    commands: own,
+    commands,
     bounds: {
       ...(hasChanges && { membershipChanges: 3 + growth }),
       ...((hasReads || hasSessions) && repeats),

@@ -54,8 +54,8 @@ export function configurationFeatures<N extends AnyNode>(
 }
 
 /**
- * Any two nodes have different configurations: by how many members, and in which roles the nodes are. These features
- * are few, so the search returns often to the first change, from which a second one can start.
+ * For two nodes whose configurations differ: by how many members they differ, and which roles the nodes have. There
+ * are few such features, so the search often returns to the first change, from which a second one can start.
  */
 export function membershipFeatures<N extends AnyNode>(
   configurations: Configurations<N>,

@@ -3,7 +3,7 @@ import {
   goalNamed,
   recoversFromDisk,
 } from '@quorate/properties/specification/goals'
-import type { AnyNode, Protocol } from '@quorate/protocol-api'
+import type { AnyNode, NodeId, Protocol } from '@quorate/protocol-api'
 import { channelFaultsOf } from '@quorate/protocol-api/contract/channels'
 import { minimalSets, type NeededNodes } from '@quorate/protocol-api/system-model/needed-nodes'
 import { tolerates } from '@quorate/protocol-api/system-model/node-faults'
@@ -171,17 +171,16 @@ export class Healing<N extends AnyNode> {
     const faulty = world.nodes.filter(
       (node) => byzantine.includes(node) || (!recovers && run.crashed & (1 << node)),
     )
-    const { toleratedCrashes } = this.#runner.setup
-    const absent = [
-      ...faulty,
-      ...(this.#isGoal ? stayingDownForGoals(this.#runner.setup, run.locals) : []),
-    ]
-    const requested = this.#runner.extraRequests.requestedVoters(run)
-    return (
-      tolerates(this.#protocol, length, faulty) &&
-      (absent.length === 0 ||
-        toleratedCrashes?.leavesEnoughVoters(absent, run.locals, requested) !== false)
-    )
+    return tolerates(this.#protocol, length, faulty) && this.#leavesEnoughVoters(run, faulty)
+  }
+
+  /** Whether the current configurations and the requested ones tolerate the nodes that are faulty or stay down. */
+  #leavesEnoughVoters(run: Run, faulty: readonly NodeId[]): boolean {
+    const { setup, extraRequests } = this.#runner
+    const absent = [...faulty, ...(this.#isGoal ? stayingDownForGoals(setup, run.locals) : [])]
+    if (absent.length === 0 || !setup.toleratedCrashes) return true
+    const requested = extraRequests.requestedVoters(run)
+    return setup.toleratedCrashes.leavesEnoughVoters(absent, run.locals, requested)
   }
 
   #test(run: Run, isStalled: (start: Situation, progress: Progress) => boolean): boolean {

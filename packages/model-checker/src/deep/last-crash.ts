@@ -44,7 +44,7 @@ export class LastCrash<N extends AnyNode> {
     if (run.isOver) return undefined
     run.pending = runner.inFlight(run).map((one) => packetOf(one, world.envelopes.from(one)))
     const { depth } = run
-    const isDown = (node: number) => !runner.node(node).isUp(run.locals[node] as number)
+    const isDown = (node: number) => !runner.isUp(run, node)
     const sender = run.last && random.bernoulli(0.7) ? run.last.slot : random.pick(world.nodes)
     if (!world.nodes.some(isDown) || random.bernoulli(0.7)) this.#crash(run, sender)
     for (const node of world.nodes.filter(isDown)) {

@@ -28,38 +28,32 @@ export function lieText(
   return `${text}, but keeps the old signature${names.length > 1 ? 's' : ''} of ${listText(names)}`
 }
 
-/** Whether a changed part is inside the record that has the other part as a field, or in its list of signatures. */
-function isBeside(changed: Part, { path }: Part): boolean {
-  const isInside = (record: Part['path']) =>
-    changed.path.length > record.length && record.every((key, i) => changed.path[i] === key)
-  const list = path.slice(
-    0,
-    Math.max(
-      0,
-      path.findLastIndex((key) => typeof key === 'number'),
-    ),
-  )
-  if (
-    list.length > 1 &&
-    isInside(list.slice(0, -1)) &&
-    changed.path[list.length - 1] !== list.at(-1)
-  )
-    return true
-  const isField = typeof path.at(-1) === 'string' && path.join() !== changed.path.join()
-  return isField && isInside(path.slice(0, -1))
+/** Whether a changed part is in the record that has a signature as a field, or that has it in a list. */
+function isBeside({ path: changed }: Part, { path: signature }: Part): boolean {
+  const isField = typeof signature.at(-1) === 'string' && signature.join() !== changed.join()
+  if (isField && isInside(changed, signature.slice(0, -1))) return true
+  const indexAt = signature.findLastIndex((key) => typeof key === 'number')
+  if (indexAt < 2) return false
+  // The other elements of the list say nothing about this signature.
+  const listAt = indexAt - 1
+  return isInside(changed, signature.slice(0, listAt)) && changed[listAt] !== signature[listAt]
+}
+
+function isInside(path: Part['path'], record: Part['path']): boolean {
+  return path.length > record.length && record.every((key, i) => path[i] === key)
 }
 
 function changeText({ verb, parts, value }: PartChange): string {
   const [{ name, type, value: old }] = parts as [Part]
   const what = `${verb} ${name || 'the kind'}${parts.length > 1 ? ' and its copies' : ''}`
   const views = [type.view(old), type.view(value)]
-  const isShort = name !== '' && views.every((one) => viewText(one).length <= maxValueLength)
-  const [before, after] = isShort
-    ? views.map(viewText)
-    : name === ''
-      ? views.map(kindOf)
-      : differenceOf(views)
+  const [before, after] = name === '' ? views.map(kindOf) : valueTexts(views)
   return `${what} (${before} → ${after})`
+}
+
+function valueTexts(views: readonly View[]): string[] {
+  const texts = views.map(viewText)
+  return texts.every(({ length }) => length <= maxValueLength) ? texts : differenceOf(views)
 }
 
 /** The outlines of two long values. If those read the same, the first elements or fields that differ. */

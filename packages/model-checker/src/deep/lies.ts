@@ -21,6 +21,7 @@ export interface PreparedLie {
 const sources = 6
 /** A correct receiver rejects most lies. */
 const attempts = 2
+/** After a decision, a leader compares this many lies about a certificate. */
 const thoroughAttempts = 12
 /** The attempts at variants of one message, in all runs together. */
 const variantAttempts = 30
@@ -81,7 +82,7 @@ export class Lies<N extends AnyNode> {
     const runner = this.#runner
     const { envelopes } = runner.setup.world
     const local = run.locals[to] as number
-    if (!runner.node(to).isUp(local) || !runner.isCorrect(to)) return undefined
+    if (!runner.isUp(run, to) || !runner.isCorrect(to)) return undefined
     const some = Array.from(
       { length: sources },
       (_, i) => this.anySent(run, i % 2 === 0 ? truth : undefined) ?? truth,
@@ -101,7 +102,7 @@ export class Lies<N extends AnyNode> {
 
   /**
    * A lie about the certificate in a twin's message, which the node `to` accepts. After a decision, a leader compares
-   * several lies, and tells the one that changes the answers of the most correct nodes.
+   * several lies, and tells the one that makes the largest number of correct nodes answer differently.
    * @returns also whether the lie changes any answer
    */
   aboutCertificate(
@@ -113,15 +114,15 @@ export class Lies<N extends AnyNode> {
   ): { lie: PreparedLie; misleads: boolean } | undefined {
     const runner = this.#runner
     const { envelopes, nodes } = runner.setup.world
-    const isUp = (node: NodeId) => runner.node(node).isUp(run.locals[node] as number)
-    if (!isUp(to)) return undefined
+    if (!runner.isUp(run, to)) return undefined
     const twin = envelopes.from(truth)
     const message = envelopes.message(truth)
     const sender = this.#sender(run, twin, to, this.#commandParts)
     const sentOfType = (type: Type<unknown>) => this.#sent.partsOfType(run, type)
     const lies = new CertificateLies(message, sender, { view, decision: run.decision, sentOfType })
     const receivers = nodes.filter(
-      (node) => runner.isCorrect(node) && isUp(node) && (run.deciders & (1 << node)) === 0,
+      (node) =>
+        runner.isCorrect(node) && runner.isUp(run, node) && (run.deciders & (1 << node)) === 0,
     )
     const isThorough = isLeader && run.decision !== 0
     let best: PreparedLie | undefined
@@ -139,7 +140,7 @@ export class Lies<N extends AnyNode> {
     return best && { lie: best, misleads: isLeader && bestCount > 0 }
   }
 
-  /** Whether a node answers a lie, and otherwise than it answers the true message. */
+  /** Whether a node answers a lie, and its answer differs from its answer to the true message. */
   #misleads(run: Run, lie: number, truth: number, node: NodeId): boolean {
     const { envelopes } = this.#runner.setup.world
     const answerTo = (envelope: number) => {
@@ -189,12 +190,8 @@ export class Lies<N extends AnyNode> {
     const known = this.#echoes.get(key) ?? 0
     if (typeof known === 'object') return known
     const to = envelopes.to(original)
-    const local = run.locals[to] as number
     // A receiver may have ignored the echo only because the twin had voted already.
-    if (
-      !runner.node(to).isUp(local) ||
-      !this.#random.bernoulli(attempts / Math.max(attempts, known))
-    )
+    if (!runner.isUp(run, to) || !this.#random.bernoulli(attempts / Math.max(attempts, known)))
       return undefined
     const message = envelopes.message(original)
     const lie = echoOf(message, envelopes.from(original), this.#sender(run, twin, to, []))

@@ -1,4 +1,5 @@
 import type { Random } from '@quorate/primitives/random'
+import { kindOfCommand } from '@quorate/properties/specification/own-commands'
 import { type AnyNode, finish, mix } from '@quorate/protocol-api'
 import { argumentOf, kindOf, type LocalEvent, localEvent, propose } from '../node/local-event.ts'
 import type { Moves } from './moves.ts'
@@ -53,7 +54,7 @@ export class RoundEvents<N extends AnyNode> {
   submitLike(slot: number, other: LocalEvent): boolean {
     const { world } = this.#runner.setup
     const { run } = this.#moves
-    const kindAt = (index: number) => (world.asked(index).command as { readonly kind: string }).kind
+    const kindAt = (index: number) => kindOfCommand(world.asked(index).command)
     const command = [...world.commands.keys()].find(
       (i) => kindAt(i) === kindAt(argumentOf(other)) && this.#runner.maySubmit(run, i, slot),
     )
@@ -65,7 +66,7 @@ export class RoundEvents<N extends AnyNode> {
   /** Whether the node in a slot is down, or would refuse a request without sending a message. */
   refuses(slot: number, request: LocalEvent): boolean {
     const { run } = this.#moves
-    if (!this.#runner.node(slot).isUp(run.locals[slot] as number)) return true
+    if (!this.#runner.isUp(run, slot)) return true
     const [first] = this.#runner.outcomes(run, slot, request)
     return (
       first?.sent.length === 0 && first.replies.some(({ outcome }) => outcome.kind === 'refused')
@@ -75,7 +76,7 @@ export class RoundEvents<N extends AnyNode> {
   /** Whether the node in a slot is up, and would send messages for a request instead of answering it at once. */
   startsWork(slot: number, request: LocalEvent): boolean {
     const { run } = this.#moves
-    if (!this.#runner.node(slot).isUp(run.locals[slot] as number)) return false
+    if (!this.#runner.isUp(run, slot)) return false
     const outcomes = this.#runner.outcomes(run, slot, request)
     return outcomes.some(({ sent, replies }) => sent.length > 0 && replies.length === 0)
   }
@@ -86,7 +87,7 @@ export class RoundEvents<N extends AnyNode> {
     const random = this.#random
     const { run } = this.#moves
     const { clients } = runner.setup
-    if (!clients || !runner.node(slot).isUp(run.locals[slot] as number)) return false
+    if (!clients || !runner.isUp(run, slot)) return false
     const mayGiveUp = random.bernoulli(0.3)
     const open = clients
       .enabled(run.history)

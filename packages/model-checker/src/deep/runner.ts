@@ -108,6 +108,10 @@ export class Runner<N extends AnyNode> {
     return this.#isCorrect[slot] === true
   }
 
+  isUp(run: Run, slot: number): boolean {
+    return this.node(slot).isUp(run.locals[slot] as number)
+  }
+
   haveAllDecided({ deciders }: Run): boolean {
     return deciders !== 0 && this.#isCorrect.every((is, slot) => !is || deciders & (1 << slot))
   }
@@ -174,7 +178,7 @@ export class Runner<N extends AnyNode> {
 
   /** Whether the node in a slot is up, and would send or output anything if it got this envelope. */
   answers(run: Run, slot: number, envelope: number): boolean {
-    if (!this.node(slot).isUp(run.locals[slot] as number)) return false
+    if (!this.isUp(run, slot)) return false
     const outcomes = this.outcomes(run, slot, localEvent(deliver, envelope))
     return outcomes.some(({ sent, outputs }) => sent.length + outputs.length > 0)
   }

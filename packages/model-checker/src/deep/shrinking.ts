@@ -116,7 +116,7 @@ function losesWithSender<N extends AnyNode>(runner: Runner<N>, run: Run, { event
   const { envelopes, links } = runner.setup.world
   const wanted = argumentOf(event)
   const sender = envelopes.from(wanted)
-  if (runner.node(sender).isUp(run.locals[sender] as number)) return false
+  if (runner.isUp(run, sender)) return false
   const inFlight = run.pending.map(envelopeOf)
   const isOrdered = links.isOrdered(wanted)
   const isOnPath = (envelope: number) =>
@@ -169,6 +169,7 @@ function delivers<N extends AnyNode>(
 /** The steps of a run as the model checker replays them. A lie is a step of its own, and so is a duplication. */
 export function pathOf<N extends AnyNode>(runner: Runner<N>, run: Run): Step[] {
   const { setup, initial, extraRequests } = runner
+  const commandType = setup.nodeClass.schema.command as Type<unknown>
   const inFlight = initial.pending.map(envelopeOf)
   /** For each move, its steps. */
   const steps: Step[][] = []
@@ -182,9 +183,8 @@ export function pathOf<N extends AnyNode>(runner: Runner<N>, run: Run): Step[] {
       continue
     }
     const step = stepView(setup, slot, event, outcome.drawn)
-    const type = setup.nodeClass.schema.command as Type<unknown>
     const isExtra = extraRequests.isExtra(before, event)
-    const own = [isExtra ? { ...step, encoded: toHex(encode(type, outcome.command)) } : step]
+    const own = [isExtra ? { ...step, encoded: toHex(encode(commandType, outcome.command)) } : step]
     steps.push(own)
     if (kindOf(event) === 'deliver') {
       const envelope = argumentOf(event)

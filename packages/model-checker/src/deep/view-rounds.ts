@@ -22,7 +22,10 @@ export class ViewRounds<N extends AnyNode> {
     this.#views = views
   }
 
-  /** Plays one view, or those up to the next that a twin leads. That costs as much as one event. Returns whether it ends. */
+  /**
+   * Plays one view, or all views up to the next one that a twin leads. That costs as much as one event. Returns whether
+   * the last view has ended.
+   */
   play(): boolean {
     const { runner, random, moves, lying, protocol } = this.#parts
     const { run } = moves
@@ -102,9 +105,11 @@ export class ViewRounds<N extends AnyNode> {
     for (let start = first; !run.isOver; ) {
       const { decision, committed } = run
       deliveries.inPhases(only(false), start, maxPhases)
-      // The deliveries may have stopped at a decision.
-      start = first
-      if (run.decision !== decision || run.committed !== committed) continue
+      if (run.decision !== decision || run.committed !== committed) {
+        // The deliveries stop at a decision, so some of the packets may be left.
+        start = first
+        continue
+      }
       const { depth } = run
       start = run.pending.length
       deliveries.inPhases(only(true), first, 0, () => true)

@@ -21,7 +21,6 @@ export class ViewSchedule<N extends AnyNode> {
   /** Whether a message of a leader has got through. */
   isLed = false
   readonly #kind: ViewKind
-  readonly #isCalm: boolean
   readonly #parts: RoundParts<N>
   readonly #views: Views<N>
   #cutOff: Slots = 0
@@ -42,11 +41,10 @@ export class ViewSchedule<N extends AnyNode> {
     this.#parts = parts
     this.#views = views
     this.#kind = kind
-    this.#isCalm = kind !== 'partitioned'
     // A view change goes wrong when it does not hear from the nodes that know most.
-    const avoided = !this.#isCalm && random.bernoulli(0.5) ? run.informed : 0
+    const avoided = this.#isPartitioned && random.bernoulli(0.5) ? run.informed : 0
     const isComplete = this.#drawCutOff(correct, avoided) === 0
-    const isStruck = !this.#isCalm && random.bernoulli(avoided ? 0.3 : 0.7)
+    const isStruck = this.#isPartitioned && random.bernoulli(avoided ? 0.3 : 0.7)
     this.#struckPhase = isStruck ? views.drawPhase(random) : undefined
     const one = 1 << random.pick(correct)
     this.#reached = random.pick([0, one, one, random.nextUint32()])
@@ -62,28 +60,34 @@ export class ViewSchedule<N extends AnyNode> {
     this.#stale = new Set(random.bernoulli(0.1) ? [] : run.pending.filter(isStale))
   }
 
+  get #isPartitioned(): boolean {
+    return this.#kind === 'partitioned'
+  }
+
   /** Cuts off at most as many correct nodes as may be faulty. Returns the number that take no part in the view. */
   #drawCutOff(correct: readonly number[], avoided: Slots): number {
     const { random, moves, maxFaulty } = this.#parts
     const { deciders, firstDecider } = moves.run
     const absent = new Set(correct.filter((node) => deciders & (1 << node)))
-    if (firstDecider >= 0 && random.bernoulli(this.#isCalm ? 0.8 : 0.4)) absent.add(firstDecider)
+    if (firstDecider >= 0 && random.bernoulli(this.#isPartitioned ? 0.4 : 0.8))
+      absent.add(firstDecider)
     for (const node of correct)
       if (avoided & (1 << node) && absent.size < maxFaulty) absent.add(node)
-    while (absent.size < maxFaulty && !this.#isCalm && random.bernoulli(0.2))
+    while (absent.size < maxFaulty && this.#isPartitioned && random.bernoulli(0.2))
       absent.add(random.pick(correct))
     for (const node of absent) this.#cutOff |= (1 << node) & ~deciders
     return absent.size
   }
 
   /**
-   * Mostly one copy of a twin speaks to all nodes. It often hears even the struck phase, and so knows more than they do.
+   * In most views, one copy of a twin speaks to all nodes. It often hears even the struck phase, and so knows more
+   * than they do.
    * @param mayBeSilent whether the correct nodes can leave the view without the twin
    */
   #drawAudiences([main, other]: [number, number], mayBeSilent: boolean): void {
     const { random } = this.#parts
     const choices = [allSlots, allSlots, allSlots, mayBeSilent ? 0 : allSlots, random.nextUint32()]
-    const audience = this.#isCalm ? allSlots : random.pick(choices)
+    const audience = this.#isPartitioned ? random.pick(choices) : allSlots
     this.#audiences[main] = audience
     this.#audiences[other] = ~audience
     if (audience === allSlots || audience === 0) this.#cutOff |= 1 << other

@@ -1,6 +1,7 @@
 import type { Random } from '@quorate/primitives/random'
 import type { AnyNode, FieldObject, NodeId, Type } from '@quorate/protocol-api'
 import type { SearchSetup } from '../setup/search-setup.ts'
+import { FieldsCache } from './fields-cache.ts'
 import type { Run } from './run.ts'
 import type { ViewFields } from './view-inference.ts'
 
@@ -17,8 +18,7 @@ export interface Phase {
 export class Views<N extends AnyNode> {
   readonly #setup: SearchSetup<N>
   readonly #fields: ViewFields<N>
-  /** By slot, and by the id of the node's fields. */
-  readonly #ofNodes: Map<number, number>[]
+  readonly #ofNodes: FieldsCache<N, number>
   readonly #phasesByName = new Map<string, Phase>()
   readonly #phasesByEnvelope = new Map<number, Phase>()
   /** Each phase once for each view that has had it. */
@@ -27,18 +27,14 @@ export class Views<N extends AnyNode> {
   constructor(setup: SearchSetup<N>, fields: ViewFields<N>) {
     this.#setup = setup
     this.#fields = fields
-    this.#ofNodes = setup.nodes.map(() => new Map())
+    this.#ofNodes = new FieldsCache(setup.nodes, -1, (node, local) =>
+      fields.ofNode(node.node(local) as N),
+    )
   }
 
   /** −1 for a node that is down. */
   of(run: Run, slot: number): number {
-    const node = this.#setup.nodes[slot] as SearchSetup<N>['nodes'][number]
-    const local = run.locals[slot] as number
-    const fields = node.fieldsOf(local)
-    if (fields < 0) return -1
-    const known = this.#ofNodes[slot] as Map<number, number>
-    if (!known.has(fields)) known.set(fields, this.#fields.ofNode(node.node(local) as N))
-    return known.get(fields) as number
+    return this.#ofNodes.at(run, slot)
   }
 
   /** The highest view of any of these slots. */

@@ -76,12 +76,18 @@ export class ToleratedCrashes {
     locals: Locals,
     requested: readonly (readonly NodeId[])[] = [],
   ): boolean {
+    const configurations = [...this.#configurations(locals), ...requested]
+    return !tooManyFaultyVoters(this.#protocol, configurations, faulty)
+  }
+
+  #configurations(locals: Locals): (readonly NodeId[])[] {
+    // Decoding the nodes would slow down the searches of protocols whose members never change.
+    if (!this.#protocol.membershipOf) return []
     const { nodes, byzantine } = this.#world
     const correct = nodes.flatMap((id) =>
       byzantine.includes(id) ? [] : (this.#nodes[id]?.node(locals[id] as number) ?? []),
     )
-    const configurations = [...configurationsOf(this.#protocol, correct), ...requested]
-    return !tooManyFaultyVoters(this.#protocol, configurations, faulty)
+    return configurationsOf(this.#protocol, correct)
   }
 
   #down(locals: Locals): NodeId[] {

@@ -22,7 +22,10 @@ export interface SometimesCondition<N extends AnyNode = AnyNode> {
   holds(world: { readonly nodes: ReadonlyMap<NodeId, N> }): boolean
 }
 
-/** The situations that are reported for every protocol that can reach them. For a log, a decision is a committed client request. */
+/**
+ * The situations that are reported for every protocol that can reach them. For a log, a decision is a committed client
+ * request.
+ */
 export const witnesses = {
   decision: 'a decision',
   decisionAfterTimeout: 'a decision after a timeout',
