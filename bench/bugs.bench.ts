@@ -1,13 +1,12 @@
 /**
  * Does plain `quorate check` find bugs that nobody described to it? The protocols in `bugs/` declare no world,
- * invariant or attack. The search was tuned on those in `tuning` and `membership`, and by now on those in `held-out`
- * too. Never tune it on those in `further`.
+ * invariant or attack. The search was tuned on those in `tuning`, `membership` and `held-out`. Never tune it on those
+ * in `further`.
  *
  * npm run bench -- bugs [--part tuning|held-out|membership|further|fixed|further-fixed|planted|specifications|roles|mutants]... [--only NAME]... [--seeds 5]
  *
  * The part `fixed` checks the protocols of `tuning` and `held-out` with their fixes, and `further-fixed` checks the
- * others. A violation in a correct protocol is a false alarm, and
- * makes the benchmark fail.
+ * others. A violation in a correct protocol is a false alarm, and makes the benchmark fail.
  *
  * The part `specifications` checks an election, a set and a transaction commit, which declare their own properties.
  * Each has five one-line mistakes, which were chosen before any run. Never tune the search on them.
