@@ -4,15 +4,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { TransactionReport } from '@quorate/histories/isolation'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { quorateIn } from '../testing/command.ts'
-import { installBundle } from '../testing/install-bundle.ts'
 import {
   type PostgresServer,
   postgresFound,
   startPostgres,
   unlessPostgres,
-} from './testing/postgres-server.ts'
+} from '@quorate/jobs/testing/postgres-server'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { quorateIn } from '../testing/command.ts'
+import { installBundle } from '../testing/install-bundle.ts'
 
 /** The examples of checking transactions, run in a project that has the bundle installed. */
 

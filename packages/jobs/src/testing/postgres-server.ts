@@ -4,7 +4,7 @@ import { chownSync, existsSync, globSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { freePort } from '@quorate/jobs/testing/redis-server'
+import { freePort } from './redis-server.ts'
 
 /** Debian keeps the server's programs off the PATH. */
 const programs = [
