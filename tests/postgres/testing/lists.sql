@@ -1,0 +1,1 @@
+CREATE TABLE lists (key int PRIMARY KEY, elements int[] NOT NULL);
