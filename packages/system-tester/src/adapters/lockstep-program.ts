@@ -8,6 +8,7 @@ import { isGoBinary, sourceOfBinary } from './go/source-of-binary.ts'
 import { javaScriptAdapter } from './javascript/javascript-adapter.ts'
 import { launchOf, type NodeCommand } from './launch/launch.ts'
 import type { Adapter, AdapterSettings, Unsupported } from './lockstep/adapter.ts'
+import { postgresAdapter } from './postgres/postgres-adapter.ts'
 import { pythonAdapter } from './python/python-adapter.ts'
 import { prepareRedis, redisAdapter } from './redis/redis-adapter.ts'
 import { isRustBinary, rustAdapter } from './rust/rust-adapter.ts'
@@ -25,26 +26,39 @@ function defaultStepTimeoutMs(): number {
   return 1_000 * Math.max(10, jobCode().watch?.limitSeconds ?? 0)
 }
 
-/** Prepares the hosts of a system, which run only in virtual time. */
+/**
+ * Prepares the hosts of a system, which run only in virtual time.
+ * @param templates those of another thread of the same search
+ */
 export async function systemProgramOf(
   system: LoadedSystem,
   directory: string,
   signal: AbortSignal,
+  templates?: string,
 ): Promise<Prepared> {
   const linksOf = (name: string) =>
     new Map(Object.entries(system.hosts.get(name)?.settings.links ?? {}))
   const settings = { directory, linksOf, stepTimeoutMs: defaultStepTimeoutMs(), signal }
-  if (system.redisHosts.size === 0)
-    return named('JavaScript', javaScriptAdapter(system.hosts, settings))
-  const server = await prepareRedis(system.redisHosts, signal)
-  if ('unsupported' in server) return server
+  const { redisHosts, postgresHosts } = system
+  const server = redisHosts.size > 0 ? await prepareRedis(redisHosts, signal) : undefined
+  if (server && 'unsupported' in server) return server
   const scripts = javaScriptAdapter(system.hosts, settings)
   if ('unsupported' in scripts) return scripts
-  const redis = redisAdapter(system, server, settings)
-  const programOf = (name = '') => (system.redisHosts.has(name) ? redis : scripts).program
+  const postgres =
+    postgresHosts.size > 0
+      ? await postgresAdapter(system, settings, templates).catch((error: unknown) => {
+          scripts.close()
+          throw error
+        })
+      : undefined
+  const redis = server && redisAdapter(system, server, settings)
+  const services = [redis ?? [], postgres ?? []].flat()
+  const programOf = (name = '') =>
+    ((redisHosts.has(name) && redis) || (postgresHosts.has(name) && postgres) || scripts).program
   return named('JavaScript', {
+    ...postgres,
     ...scripts,
-    notes: redis.notes ?? [],
+    notes: services.flatMap(({ notes = [] }) => notes),
     // All hosts have their directories in one place.
     program: {
       ...scripts.program,
@@ -52,8 +66,7 @@ export async function systemProgramOf(
       ownDiskOf: (name) => programOf(name).ownDiskOf?.(name),
     },
     close() {
-      redis.close()
-      scripts.close()
+      for (const adapter of [...services, scripts]) adapter.close()
     },
   })
 }

@@ -23,12 +23,12 @@ export class CoverageLog {
 
   addRun(run: TestRun, ofHosts: readonly CoverageFact[]): void {
     logsOfRuns.set(run, this)
-    this.#add(ofHosts)
+    this.add(ofHosts)
   }
 
   /** The facts that are new since the previous call. Call it after a run's properties were checked. */
   takeNewFacts(seed: number): CoverageFact[] {
-    this.#add(harnessFacts() ?? [{ kind: 'lost host', seed, host: 'the harness' }])
+    this.add(harnessFacts() ?? [{ kind: 'lost host', seed, host: 'the harness' }])
     const fresh = this.facts.slice(this.#taken)
     this.#taken = this.#facts.size
     return fresh
@@ -39,7 +39,7 @@ export class CoverageLog {
     this.#isClosed = true
   }
 
-  #add(facts: readonly CoverageFact[]): void {
+  add(facts: readonly CoverageFact[]): void {
     for (const fact of facts) this.#facts.set(JSON.stringify(fact), fact)
   }
 }

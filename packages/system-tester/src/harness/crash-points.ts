@@ -52,7 +52,7 @@ interface PointsContext {
 const maxPoints = 200
 const maxStartSteps = 2_000
 
-/** Notes the crash points of a system's own roles as the hosts pass them, and fires their triggers. */
+/** Notes the crash points of a system's own roles, and the commits that its databases confirm, as the hosts pass them, and fires their triggers. */
 export class CrashPoints {
   readonly startSteps: StartStep[] = []
   readonly #context: PointsContext
@@ -86,7 +86,7 @@ export class CrashPoints {
     if (!point) return true
     if (!point.isRead && isStarting(host) && this.startSteps.length < maxStartSteps)
       this.startSteps.push({ host, point, isReady: isReady(host) })
-    const isNew = point.count === 0 && !point.isRead
+    const isNew = point.count === 0 && !point.isRead && !point.confirmsCommit
     point.count += 1
     if (isCalm()) point.countInCalm += 1
     this.#fire('before', host, point, isNew)
@@ -117,7 +117,8 @@ export class CrashPoints {
     for (const name of isNew ? [point.name, newPoint] : [point.name]) {
       if (!isRunning(host)) return
       for (const { action } of fire(`${side}-${name}`, host, { side, words: point.words }))
-        if (action.kind === 'crash') point.crashes += 1
+        if (action.kind === 'crash' || (action.kind === 'reset' && point.confirmsCommit))
+          point.crashes += 1
         else if (action.kind === 'pause') point.pauses += 1
     }
   }

@@ -10,6 +10,8 @@ interface SegmentOfMessage {
   /** What the trace hashes in place of the message's line. */
   readonly hashed: string
   readonly words: () => SegmentWords
+  /** Whether its data only prepares a later request, and has no effect of its own. */
+  readonly onlyPrepares?: boolean
   /** The same message with other data. */
   withWrites(writes: readonly string[]): Message
 }

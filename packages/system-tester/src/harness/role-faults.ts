@@ -38,7 +38,7 @@ export function hostsByRole(settings: TestSettings, hosts: readonly string[]): s
 }
 
 /** The hosts that a search aims its faults at. With a lock or an election, the clients are among them. */
-function victimHosts(settings: TestSettings): readonly string[] {
+export function victimHosts(settings: TestSettings): readonly string[] {
   const { leases } = workloadNamed(settings.workload).system ?? {}
   return leases ? settings.nodeIds : hostsOf(settings).servers
 }

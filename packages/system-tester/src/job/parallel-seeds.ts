@@ -4,20 +4,26 @@ import { ThreadPool } from '@quorate/user-code/threads/thread-pool'
 import type { SeedOutcome } from './seed-runs.ts'
 import type { TestOptions } from './test-options.ts'
 
+export interface SeedWorkerData {
+  readonly options: TestOptions
+  /** Those of the main thread's runner. */
+  readonly templates: string | undefined
+}
+
 /**
  * Runs seeds on all cores, from the index `first` on and while `isWanted`. It returns the results in order, up to
  * the first seed that fails or that a thread cannot run. So the outcome does not depend on the number of cores.
  */
 export async function runSeedsInThreads(
-  options: TestOptions,
+  workerData: SeedWorkerData,
   first: number,
   isWanted: (index: number) => boolean,
   job: Job,
   progressLine: (done: number) => string,
 ): Promise<SeedOutcome[]> {
   const file = siblingModule(import.meta.url, 'seed-worker')
-  const pool = new ThreadPool<number, SeedOutcome | undefined>(file, options.threads, {
-    workerData: options,
+  const pool = new ThreadPool<number, SeedOutcome | undefined>(file, workerData.options.threads, {
+    workerData,
     stopsGracefully: true,
   })
   const results: (SeedOutcome | undefined)[] = []

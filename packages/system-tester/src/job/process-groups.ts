@@ -2,9 +2,12 @@ import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
 
 const isPosix = process.platform !== 'win32'
 
-/** Reads lists of process groups until its input ends, and then kills those of the last list. */
-const reaperScript =
-  'while read -r line; do groups=$line; done; [ -z "$groups" ] || kill -9 $groups'
+/**
+ * Reads lists of process groups until its input ends, and then kills those of the last list. It then removes the
+ * directory in its argument, and tries again if a process has created a last file there.
+ */
+const reaperScript = `while read -r line; do groups=$line; done; [ -z "$groups" ] || kill -9 $groups
+[ -z "$1" ] || rm -rf "$1" || { sleep 1; rm -rf "$1"; }`
 
 /**
  * Starts each program in a process group of its own, so that a wrapper script's children end with it. A shell
@@ -12,14 +15,16 @@ const reaperScript =
  */
 export class ProcessGroups {
   readonly #children = new Set<ChildProcess>()
-  readonly #reaper = isPosix
-    ? spawn('/bin/sh', ['-c', reaperScript], {
-        detached: true,
-        stdio: ['pipe', 'ignore', 'ignore'],
-      })
-    : undefined
+  readonly #reaper
 
-  constructor() {
+  /** @param directory a temporary directory that must not outlive the programs */
+  constructor(directory = '') {
+    this.#reaper = isPosix
+      ? spawn('/bin/sh', ['-c', reaperScript, 'sh', directory], {
+          detached: true,
+          stdio: ['pipe', 'ignore', 'ignore'],
+        })
+      : undefined
     // The nodes can still be killed without it.
     this.#reaper?.on('error', () => {}).stdin.on('error', () => {})
   }
@@ -28,7 +33,7 @@ export class ProcessGroups {
     executable: string,
     args: readonly string[],
     cwd: string,
-    options: Pick<SpawnOptions, 'env' | 'stdio'> = {},
+    options: Pick<SpawnOptions, 'env' | 'stdio' | 'uid' | 'gid'> = {},
   ) {
     const child = spawn(executable, args, { ...options, cwd, detached: isPosix })
     this.#children.add(child)

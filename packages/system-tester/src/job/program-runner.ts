@@ -37,6 +37,8 @@ export interface RunnerOptions {
   readonly signal: AbortSignal
   /** Tells the user why the program runs in real time. */
   readonly notify: (sentence: string) => void
+  /** In a thread of a search: the `templates` of the main thread's runner. */
+  readonly templates?: string | undefined
 }
 
 /** How often a run in virtual time lets signals be handled. */
@@ -89,15 +91,21 @@ export class ProgramRunner {
     return this.#virtual?.notes ?? []
   }
 
+  /** The directory with the templates of a system's databases. */
+  get templates(): string | undefined {
+    return this.#virtual?.templates
+  }
+
   async prepare(): Promise<void> {
-    const { program, signal, notify } = this.#options
+    const { program, signal, notify, templates } = this.#options
     if (this.#options.isRealTime) return
     const adapter =
       typeof program === 'string'
         ? await lockstepProgramOf(this.#command, signal)
-        : await systemProgramOf(program, this.#command.directory, signal)
+        : await systemProgramOf(program, this.#command.directory, signal, templates)
     if ('unsupported' in adapter) return this.#fallBack(adapter.unsupported)
     this.#virtual = adapter
+    this.#coverage?.add(adapter.setUpCoverage ?? [])
     for (const warning of adapter.warnings ?? []) notify(warning)
   }
 

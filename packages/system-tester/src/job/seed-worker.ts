@@ -5,13 +5,13 @@ import { UsageError } from '@quorate/primitives/usage-error'
 import { answerTasks } from '@quorate/user-code/threads/thread-pool'
 import { EscapedAdapter, type SystemTestPlan, testReportOf } from '../index.ts'
 import { loadSystem } from '../system-files/system-file.ts'
+import type { SeedWorkerData } from './parallel-seeds.ts'
 import { ProgramRunner } from './program-runner.ts'
 import { seedResultOf } from './seed-result.ts'
 import { type FinishedRun, finishSeed, type SeedOutcome } from './seed-runs.ts'
-import type { TestOptions } from './test-options.ts'
 import { furtherPlansOf, plansOf } from './test-plans.ts'
 
-const options = workerData as TestOptions
+const { options, templates } = workerData as SeedWorkerData
 const closing = new AbortController()
 const { bin = '', args = [] } = options
 const system = options.system === undefined ? undefined : await loadSystem(options.system)
@@ -23,6 +23,7 @@ const runner = new ProgramRunner({
   isRealTime: false,
   signal: closing.signal,
   notify() {},
+  templates,
 })
 const prepared = runner.prepare().catch((error) => {
   if (!closing.signal.aborted) throw error

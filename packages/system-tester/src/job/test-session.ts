@@ -134,7 +134,8 @@ async function runSeeds(runner: ProgramRunner, options: SessionOptions): Promise
     // As in Maelstrom, nobody waits in real time for more runs after a failure.
     if (isViolated && (search || isStoredPlan || !runner.isVirtual)) break
     if (!search || !runner.isVirtual || isLogging || !isWanted(seeds.length)) continue
-    addAll(seeds, await runSeedsInThreads(search.options, seeds.length, isWanted, job, searchLine))
+    const workerData = { options: search.options, templates: runner.templates }
+    addAll(seeds, await runSeedsInThreads(workerData, seeds.length, isWanted, job, searchLine))
     announce(seeds.at(-1))
     // Only a run in this thread can be shown and stored.
     const worst = seeds.reduce((max, one) => (severityOf(one) > severityOf(max) ? one : max))

@@ -25,8 +25,18 @@ export type SocketCall =
   | { readonly type: 'window'; readonly socket: number; readonly bytes: number }
   /** Whether data has arrived that the program has not read. It decides how a kill ends the connection. */
   | { readonly type: 'unread'; readonly socket: number; readonly hasData: boolean }
-  /** An idle time of 0 turns the probes off. */
-  | { readonly type: 'keep-alive'; readonly socket: number; readonly idleMicros: number }
+  | ({ readonly type: 'keep-alive'; readonly socket: number } & KeepAlive)
+
+/** The options of TCP that decide when a silent peer counts as dead. */
+export interface KeepAlive {
+  /** The silence before the first probe. With 0, there are no probes. */
+  readonly idleMicros: number
+  /** Node.js cannot set the other three. */
+  readonly intervalMicros?: number
+  readonly probes?: number
+  /** Linux's `TCP_USER_TIMEOUT`. Unless it is 0, it replaces the limits on the numbers of probes and of retransmissions. */
+  readonly userTimeoutMicros?: number
+}
 
 /** What a kernel tells its process. After an error or a `close`, a socket gets no more events. */
 export type SocketEvent =

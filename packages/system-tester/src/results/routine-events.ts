@@ -7,14 +7,14 @@ export function isHandshake({ message, work }: TraceEvent): boolean {
 }
 
 const controlLabel =
-  /^(HTTP\/2 (settings|window|ping).*|((HELLO|CLIENT|INFO|AUTH|SELECT)( \+ |$))+)$/
+  /^(HTTP\/2 (settings|window|ping).*|startup|prepare|terminate|((HELLO|CLIENT|INFO|AUTH|SELECT)( \+ |$))+)$/
 
-/** Whether an event only sets up or maintains a connection of HTTP/2 or Redis, or answers such a message. */
+/** Whether an event only sets up or maintains a connection of HTTP/2, Redis or PostgreSQL, or answers such a message. */
 export function isControl({ message }: TraceEvent, events: readonly TraceEvent[]): boolean {
   if (!message?.isData) return false
   const request = events[message.sentIn]?.message
-  const answersRedis = request?.from === message.dest && !request.type.startsWith('HTTP/2')
-  return controlLabel.test(message.type) || (answersRedis && controlLabel.test(request.type))
+  const isAnswer = request?.from === message.dest && !request.type.startsWith('HTTP/2')
+  return controlLabel.test(message.type) || (isAnswer && controlLabel.test(request.type))
 }
 
 /** Whether an event is internal to a ready role: its timers, its disk, and the traffic between its members. */

@@ -1,19 +1,26 @@
 import { fileURLToPath } from 'node:url'
 import { siblingModule } from '@quorate/operating-system/sibling-module'
 import type { Host, HostContext, Role, SystemDefinition } from '../system/index.ts'
+import { keepAliveWords } from './postgres-keep-alives.ts'
 import { persistenceWords } from './redis-persistence.ts'
 
 /** The ports of etcd's own example of a cluster on one machine. A member listens for its peers on the next port. */
 const etcdPorts = [2379, 22_379, 32_379]
-const firstRedisPort = 6379
+const firstPorts = { redis: 6379, postgres: 5432 }
 
 /** What a report must say about a system's ready roles. */
 export function readyRoleNotes({ roles }: SystemDefinition): string[] {
-  return Object.entries(roles).flatMap(([name, { service, config, crashes }]) => {
+  const notes = Object.entries(roles).flatMap(([name, { service, config, crashes }]) => {
     if (service === 'etcd') return ["The service etcd is Quorate's own store, not etcd's code."]
+    if (service === 'postgres')
+      return [
+        `The role ${name} ${keepAliveWords(config)}.`,
+        'Races within one statement are not tried.',
+      ]
     if (service !== 'redis') return []
     return [`The role ${name} ${crashes === 'never' ? 'never crashes' : persistenceWords(config)}.`]
   })
+  return [...new Set(notes)]
 }
 
 /** The port on which a host of a ready role serves, or undefined for a host of another role. */
@@ -22,14 +29,14 @@ export function servicePortOf(
   { role, index }: Pick<Host, 'role' | 'index'>,
 ): number | undefined {
   const { service } = roles[role] ?? {}
-  if (service !== 'redis') return service && etcdPorts[index]
+  if (service === undefined || service === 'etcd') return service && etcdPorts[index]
   const names = Object.keys(roles)
   const earlier = names.slice(0, names.indexOf(role)).map((name) => roles[name] as Role)
   const taken = earlier.reduce(
-    (sum, one) => sum + (one.service === 'redis' ? (one.count ?? 1) : 0),
+    (sum, one) => sum + (one.service === service ? (one.count ?? 1) : 0),
     0,
   )
-  return firstRedisPort + taken + index
+  return firstPorts[service] + taken + index
 }
 
 /** The script and the arguments of a member of the ready role `etcd`. */
@@ -49,11 +56,15 @@ export function etcdCommandOf({ role, index, port, servers }: HostContext): (str
 /** Why a system's ready roles cannot run, if they cannot. */
 export function readyRoleProblem({ roles, clients }: SystemDefinition): string | undefined {
   for (const [name, role] of Object.entries(roles)) {
-    const { service, config, count = 1 } = role
-    if (config && service !== 'redis')
-      return `the role ${name} has config, which only the service redis takes`
+    const { service, config, schema, count = 1 } = role
+    if (config && service !== 'redis' && service !== 'postgres')
+      return `the role ${name} has config, which only the services redis and postgres take`
+    if (schema !== undefined && service !== 'postgres')
+      return `the role ${name} has schema, which only the service postgres takes`
     if (!service) continue
-    const own = (['command', 'start', 'env', 'files'] as const).find((member) => role[member])
+    // A function that sets up a schema may need variables and files.
+    const ofPrograms = typeof schema === 'function' ? [] : (['env', 'files'] as const)
+    const own = (['command', 'start', ...ofPrograms] as const).find((member) => role[member])
     if (own) return `the role ${name} has both service and ${own}: Quorate starts a service itself`
     if (clients === name)
       return `clients is '${name}', but no client can run inside ${service}: name a role of your own`

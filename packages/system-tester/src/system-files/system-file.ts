@@ -20,6 +20,7 @@ import type { Leases } from '../messages/workload.ts'
 import type { Host, HostContext, Role, SystemDefinition } from '../system/index.ts'
 import { deploymentOf, deploymentProblem } from './deployments.ts'
 import { importWithoutWrites } from './guarded-import.ts'
+import { type PostgresHost, postgresHostOf } from './postgres-hosts.ts'
 import { etcdCommandOf, readyRoleNotes, readyRoleProblem, servicePortOf } from './ready-roles.ts'
 import { parseRoleCommand } from './role-command.ts'
 import { linkedFilesOf } from './role-files.ts'
@@ -29,10 +30,13 @@ import { systemWorkload } from './system-workload.ts'
 export interface LoadedSystem {
   /** The kinds of fault that a search draws, if the file lists them. */
   readonly randomFaults: readonly FaultKind[] | undefined
+  readonly hostNames: readonly string[]
   /** By name: how the process of each host starts, if Node.js runs it. */
   readonly hosts: ReadonlyMap<string, HostLaunch>
   /** By name: the hosts of the ready role `redis`. */
   readonly redisHosts: ReadonlyMap<string, RedisHost>
+  /** By name: the hosts of the ready role `postgres`. */
+  readonly postgresHosts: ReadonlyMap<string, PostgresHost>
   /** What a report must say about the system's ready roles. */
   readonly notes: readonly string[]
 }
@@ -70,7 +74,8 @@ const systemShape: JsonShape = {
           env: callback,
           start: callback,
           files: { type: 'array', items: { type: 'string' } },
-          service: { enum: ['etcd', 'redis'] },
+          service: { enum: ['etcd', 'redis', 'postgres'] },
+          schema: {},
           config: { type: 'object', additionalProperties: { type: ['string', 'number'] } },
           crashes: { enum: ['recover', 'stop', 'never'] },
           maxFaulty: {},
@@ -140,19 +145,27 @@ export async function loadSystem(file: string): Promise<LoadedSystem> {
     ),
   }
   registerWorkload(file, systemWorkload(file, system, hosts))
-  const isRedis = ({ role }: Host) => system.roles[role]?.service === 'redis'
-  const redisHosts = contexts
-    .filter(isRedis)
-    .map(
-      ({ name, role, port }) => [name, { port, config: system.roles[role]?.config ?? {} }] as const,
+  const roleOf = ({ role }: Host) => system.roles[role] ?? {}
+  const byName = <Value>(services: Role['service'][], describe: (host: HostContext) => Value) =>
+    new Map(
+      contexts
+        .filter((host) => services.includes(roleOf(host).service))
+        .map((host) => [host.name, describe(host)]),
     )
-  const launches = contexts
-    .filter((host) => !isRedis(host))
-    .map((host) => [host.name, hostLaunchOf(file, system, host, contexts)] as const)
+  const launch = (host: HostContext) => hostLaunchOf(file, system, host, contexts)
   return {
     randomFaults: system.faults && faultKindsNamed(system.faults, 'faults'),
-    hosts: new Map(launches),
-    redisHosts: new Map(redisHosts),
+    hostNames: contexts.map(({ name }) => name),
+    hosts: byName([undefined, 'etcd'], launch),
+    redisHosts: byName(['redis'], (host) => ({
+      port: host.port,
+      config: roleOf(host).config ?? {},
+    })),
+    postgresHosts: byName(['postgres'], (host) =>
+      guardOf(file)(`schema of ${host.role}`, () =>
+        postgresHostOf(roleOf(host), host, dirname(resolve(file)), () => launch(host)),
+      ),
+    ),
     notes: readyRoleNotes(system),
   }
 }
@@ -168,7 +181,7 @@ function hostLaunchOf(
   all: readonly Host[],
 ): HostLaunch {
   const given = system.roles[context.role] ?? {}
-  const role = given.service ? { ...given, command: etcdCommandOf } : given
+  const role = given.service === 'etcd' ? { ...given, command: etcdCommandOf } : given
   const settings = {
     context,
     hosts: all.map(({ name }) => name),
@@ -176,7 +189,7 @@ function hostLaunchOf(
     links: guardOf(file)(`files of ${context.role}`, () =>
       Object.fromEntries(linkedFilesOf(role.files ?? [], dirname(resolve(file)))),
     ),
-    hasStart: role.start !== undefined,
+    hasStart: role.start !== undefined || typeof role.schema === 'function',
     hasScript: role.command !== undefined,
     isClient: isClient(system, context),
     isSupervised: (role.restart ?? 'no') !== 'no',

@@ -64,14 +64,19 @@ export interface Role {
   start?(host: HostContext): unknown
   /**
    * Makes this a ready role, which Quorate knows how to start. `etcd` is Quorate's own store, which serves etcd's API.
-   * `redis` is the `redis-server` or `valkey-server` on your `PATH`.
+   * `redis` is the `redis-server` or `valkey-server` on your `PATH`, and `postgres` is your installed PostgreSQL.
    */
-  readonly service?: 'etcd' | 'redis'
+  readonly service?: 'etcd' | 'redis' | 'postgres'
   /**
    * For the service `redis`: directives of `redis.conf`, such as `{ appendonly: 'yes', appendfsync: 'always' }`. Without
-   * any, Redis restarts from an old snapshot, or empty.
+   * any, Redis restarts from an old snapshot, or empty. For `postgres`: parameters of `postgresql.conf`.
    */
   readonly config?: { readonly [directive: string]: string | number }
+  /**
+   * For the service `postgres`: sets up the database, once for all runs. Give SQL files or folders of them, relative to
+   * the file that describes the system. Or give a function, which connects in the same way as your service.
+   */
+  readonly schema?: string | readonly string[] | ((host: HostContext) => unknown)
   /**
    * With `recover`, which is the default, any number of these hosts may crash and restart. With `stop`, at most
    * `maxFaulty` of them crash, and they never restart. With `never`, no kill, power loss or shutdown strikes them.

@@ -182,7 +182,11 @@ export class SystemHost {
     }
     if (hasStart || isClient) {
       const system = defaultExportOf(await import(pathToFileURL(file).href)) as SystemDefinition
-      pending = await this.#awaitStart(system.roles[context.role]?.start?.(context))
+      const role = system.roles[context.role] ?? {}
+      // The only JavaScript that runs on a host of PostgreSQL is the function that sets up its schema.
+      const started =
+        typeof role.schema === 'function' ? role.schema(context) : role.start?.(context)
+      pending = await this.#awaitStart(started)
       if (awaitsStart) await pending?.returned
       if (isClient) this.#client = await clientBeside(pending, async () => system.client?.(context))
       if (isClient && Object(this.#client) !== this.#client)

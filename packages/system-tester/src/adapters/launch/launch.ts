@@ -27,6 +27,10 @@ export interface NativeCommand {
   readonly args: readonly string[]
   /** Variables in addition to those of this process. */
   readonly env?: Readonly<Record<string, string | undefined>>
+  /** Present if it must run as another user. */
+  readonly user?: { readonly uid: number; readonly gid: number } | undefined
+  /** An open file that it gets as its descriptor 4. */
+  readonly inheritedDescriptor?: number
 }
 
 /** What a command starts. */

@@ -15,6 +15,10 @@ export interface Adapter {
    * @returns the function that ends this when the run is over
    */
   beginCoverage?(seed: number): () => Promise<CoverageFact[]>
+  /** For a system: which of the user's functions have run before the first run. */
+  readonly setUpCoverage?: readonly CoverageFact[]
+  /** For a system: the directory with the templates of its databases, which the other threads of a search copy. */
+  readonly templates?: string
   /** Ends all its nodes, processes and threads. */
   close(): void
 }

@@ -19,10 +19,11 @@ export class LinkedProcess {
   /** Resolves when the process has ended, which a spare may do before it is needed. */
   readonly #ended: Promise<StepReport>
 
-  constructor(groups: ProcessGroups, { executable, args, env }: NativeCommand, directory: string) {
-    const child = groups.spawn(executable, args, directory, {
-      env: { ...process.env, ...env },
-      stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+  constructor(groups: ProcessGroups, command: NativeCommand, directory: string) {
+    const child = groups.spawn(command.executable, command.args, directory, {
+      ...command.user,
+      env: { ...process.env, ...command.env },
+      stdio: ['ignore', 'pipe', 'pipe', 'pipe', command.inheritedDescriptor],
     })
     this.#groups = groups
     this.#child = child

@@ -1,6 +1,14 @@
 import { execFile } from 'node:child_process'
 import { createHash, randomUUID } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, utimesSync } from 'node:fs'
+import {
+  chmodSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  utimesSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
@@ -19,15 +27,21 @@ const flags = [
   '-D_GNU_SOURCE',
 ]
 
-/**
- * The path of the library that gives a native program virtual time. It is compiled on first use, from the common
- * sources and those for that kind of program.
- */
+/** By kind of program: the folders whose sources make its library. */
+const sourceFolders = {
+  Rust: ['.', 'threads', 'rust'],
+  Redis: ['.', 'threads', 'sockets', 'redis'],
+  PostgreSQL: ['.', 'sockets', 'shared-memory', 'postgres'],
+  initdb: ['shared-memory'],
+}
+
+/** The path of the library that gives a native program virtual time. It is compiled on first use. */
 export async function preloadLibrary(
-  kind: 'Rust' | 'Redis',
+  kind: keyof typeof sourceFolders,
   signal: AbortSignal,
 ): Promise<string | Unsupported> {
-  const files = [sourceFolder, join(sourceFolder, kind.toLowerCase())].flatMap((folder) =>
+  const folders = sourceFolders[kind].map((name) => join(sourceFolder, name))
+  const files = folders.flatMap((folder) =>
     readdirSync(folder)
       .filter((name) => /\.[ch]$/.test(name))
       .sort()
@@ -50,6 +64,8 @@ export async function preloadLibrary(
     await promisify(execFile)('cc', [...flags, '-o', temporary, ...sources, '-ldl', '-lpthread'], {
       signal,
     })
+    // PostgreSQL may run as another user.
+    chmodSync(temporary, 0o755)
     renameSync(temporary, path)
     return path
   } catch (error) {

@@ -5,9 +5,15 @@ import type { NativeCommand } from '../launch/launch.ts'
 import type { Adapter, AdapterSettings, Unsupported } from '../lockstep/adapter.ts'
 import { LinkedProcess } from '../lockstep/linked-process.ts'
 import { remoteProgram } from '../lockstep/remote-node.ts'
+import {
+  type InstalledServer,
+  ignoredLibrary,
+  serverNote,
+  withoutUserVariables,
+} from '../native/installed-program.ts'
 import { preloadLibrary } from '../native/preload-library.ts'
 import { configFileOf, configProblem } from './config-file.ts'
-import { type InstalledServer, installedServer } from './installed-server.ts'
+import { installedServer } from './installed-server.ts'
 import { RedisDisk } from './redis-disk.ts'
 import { RedisLink } from './redis-link.ts'
 
@@ -21,10 +27,6 @@ interface PreparedServer extends InstalledServer {
  * before it opens a port.
  */
 const configPath = '/proc/quorate/redis.conf'
-
-/** Only such a server writes to its real standard output. */
-const ignoredLibrary =
-  'runs a server that ignored LD_PRELOAD, which virtual time needs. Use a server without setuid or file capabilities, and an XDG_CACHE_HOME that is not mounted with noexec'
 
 /** jemalloc would otherwise return memory at moments that depend on the addresses of the server's threads. */
 const allocatorOptions = 'dirty_decay_ms:-1,muzzy_decay_ms:-1'
@@ -46,12 +48,10 @@ export async function prepareRedis(
 
 /** Runs the installed server for each host of the service `redis`, with a library that replaces functions of the C library. */
 export function redisAdapter(
-  system: Pick<LoadedSystem, 'hosts' | 'redisHosts'>,
+  system: Pick<LoadedSystem, 'hostNames' | 'redisHosts'>,
   server: PreparedServer,
   settings: AdapterSettings,
 ): Adapter {
-  const hostCount = system.hosts.size + system.redisHosts.size
-  const hosts = Array.from({ length: hostCount }, (_, number) => `n${number}`)
   const groups = new ProcessGroups()
   const disks = new Map(
     [...system.redisHosts.keys()].map((name) => [
@@ -66,7 +66,7 @@ export function redisAdapter(
     const node = { seed, directory: '.', reportsFiles: false }
     return new RedisLink({
       name,
-      hosts,
+      hosts: system.hostNames,
       host,
       disk: disks.get(name) as RedisDisk,
       receive,
@@ -74,15 +74,12 @@ export function redisAdapter(
     })
   }, settings)
   const program = { ...remote, ownDiskOf: (name: string) => disks.get(name) }
-  const note = `The service redis is ${server.description}, at ${server.path}. A seed repeats only with that build.`
-  return { program, notes: [note], close: () => groups.close() }
+  return { program, notes: [serverNote('redis', server)], close: () => groups.close() }
 }
 
 function commandOf({ path, library }: PreparedServer, host: RedisHost): NativeCommand {
-  // The user's variables, such as the locale, would change what the server does.
-  const inherited = Object.keys(process.env).filter((name) => name !== 'LD_LIBRARY_PATH')
   const env = {
-    ...Object.fromEntries(inherited.map((name) => [name, undefined])),
+    ...withoutUserVariables(),
     LD_PRELOAD: library,
     QUORATE_REDIS_CONFIG: configFileOf(host),
     TZ: 'UTC0',

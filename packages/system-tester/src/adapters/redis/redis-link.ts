@@ -1,22 +1,17 @@
 import type { StepInput } from '../../index.ts'
-import type { HostOrder, LoadedData } from '../../messages/lockstep.ts'
+import type { LoadedData } from '../../messages/lockstep.ts'
 import type { SocketEvent } from '../../messages/sockets.ts'
 import { persistenceOf } from '../../system-files/redis-persistence.ts'
 import type { RedisHost } from '../../system-files/system-file.ts'
 import type { AdapterLink } from '../lockstep/remote-node.ts'
 import type { StepReport } from '../lockstep/step-report.ts'
+import { serviceInputOf } from '../native/service-input.ts'
+import { encodeEvent, eventSeparator } from '../native/socket-events.ts'
 import { CommandReader } from './command-reader.ts'
 import { startErrorIn } from './config-file.ts'
 import type { RedisDisk } from './redis-disk.ts'
 import { commandRefusal } from './refusals.ts'
 import { RunningPersistence } from './running-persistence.ts'
-import { encodeEvent, eventSeparator } from './socket-events.ts'
-
-/** The harness's `init`, which is the only request that a host without a client gets. */
-interface Init {
-  readonly src: string
-  readonly body: { readonly type: string; readonly msg_id: number }
-}
 
 /** What `files.c` reports about the server's data. */
 interface ServerReport extends StepReport {
@@ -69,18 +64,13 @@ export class RedisLink implements AdapterLink {
 
   send(input: StepInput): void {
     const { name, hosts, receive } = this.#options
-    const message =
-      input.line === undefined
-        ? undefined
-        : (JSON.parse(input.line) as Init | SocketEvent | { readonly order: HostOrder })
-    if (message && 'order' in message) this.#persistence.addOrder(message.order)
-    else if (message && 'body' in message) {
-      const body = { type: `${message.body.type}_ok`, in_reply_to: message.body.msg_id }
-      receive({ stdout: `${JSON.stringify({ src: name, dest: message.src, body })}\n` })
-    } else if (message) {
-      const refusal = this.#readCommands(message)
+    const { order, event, initReply } = serviceInputOf(input, name)
+    if (initReply) receive({ stdout: initReply })
+    if (order) this.#persistence.addOrder(order)
+    if (event) {
+      const refusal = this.#readCommands(event)
       if (refusal !== undefined) return receive({ escape: refusal })
-      this.#events.push(encodeEvent(message, name, hosts))
+      this.#events.push(encodeEvent(event, name, hosts))
     }
     if (input.turnContinues) return receive({ endsStep: true, wakeMicros: this.#wakeMicros })
     const events = [...this.#persistence.orders.splice(0), ...this.#events.splice(0)]

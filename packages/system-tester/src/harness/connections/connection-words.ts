@@ -1,6 +1,7 @@
 import { pluralize } from '@quorate/primitives/quantity'
 import type { SocketEvent } from '../../messages/sockets.ts'
 import { Http2Words } from './http2-words.ts'
+import { PostgresWords } from './postgres-words.ts'
 import { RedisWords } from './redis-words.ts'
 import type { Placement } from './segment-queue.ts'
 import {
@@ -27,12 +28,12 @@ const frameNames: { readonly [opcode: number]: string } = {
   10: 'pong',
 }
 
-/** Puts what one connection carries into words. It knows HTTP/1.1, WebSocket, HTTP/2, Redis and the beginning of TLS. */
+/** Puts what one connection carries into words. It knows HTTP/1.1, WebSocket, HTTP/2, Redis, PostgreSQL and the beginning of TLS. */
 export class ConnectionWords {
   readonly #name: string
   #protocol: 'TLS' | 'WebSocket' | 'other' | undefined
   /** One for each protocol that the connection may still speak. */
-  #readers: readonly ProtocolReader[] = [new Http2Words(), new RedisWords()]
+  #readers: readonly ProtocolReader[] = [new Http2Words(), new RedisWords(), new PostgresWords()]
   readonly #bytesWritten = { client: 0, server: 0 }
   /** The route of the latest request in HTTP/1.1. */
   #route: string | undefined
@@ -44,6 +45,12 @@ export class ConnectionWords {
   /** Its bytes and their number then differ from run to run, since OpenSSL's randomness does not follow the seed. */
   get isEncrypted(): boolean {
     return this.#protocol === 'TLS'
+  }
+
+  /** Present if the connection is a session of PostgreSQL. */
+  get session(): PostgresWords | undefined {
+    const reader = this.#readers.find((one) => one instanceof PostgresWords)
+    return reader?.hasBegun ? reader : undefined
   }
 
   /** @returns the position of the write among all bytes that this side has written */
@@ -65,6 +72,7 @@ export class ConnectionWords {
   outputOf(side: Side, position: number, base64: string): HostOutput | undefined {
     const span = { start: position, end: position + byteLengthOf(base64) }
     if (this.isEncrypted) return { words: 'sends TLS data' }
+    if (this.session) return this.session.outputIn(side, span)
     const redis = this.#readers.find((reader) => reader instanceof RedisWords)
     if (redis && side === 'client') return batchOutput(redis.commandsIn(span))
     const [frames] = this.#readers.flatMap((reader) => reader.wordsOf(side, span))
@@ -82,6 +90,12 @@ export class ConnectionWords {
     if (this.#route === undefined) return { words: `answers ${label.slice(0, 3)}` }
     const words = side === 'client' ? 'sends' : `answers ${label.slice(0, 3)} to`
     return { words: `${words} ${this.#route}`, isRead: this.#route.startsWith('GET ') }
+  }
+
+  /** Whether a client's data only opens a session of PostgreSQL, or prepares a statement or a transaction. */
+  onlyPrepares(event: SocketEvent, sender: Side, { position = 0 }: Placement): boolean {
+    if (event.type !== 'data' || sender !== 'client' || !this.session) return false
+    return this.session.onlyPrepares({ start: position, end: position + lengthOf(event.writes) })
   }
 
   /** Protocols such as PostgreSQL's start TLS after some plain text, so every write may begin a handshake. */
@@ -108,7 +122,7 @@ export class ConnectionWords {
     }
     if (this.isEncrypted) return () => ({ label: 'TLS data', detail: name })
     const isWebSocket = this.#protocol === 'WebSocket' && !isContinuation
-    const length = event.writes.reduce((sum, one) => sum + byteLengthOf(one), 0)
+    const length = lengthOf(event.writes)
     const isShort = length < maxHeadCharacters
     const { writes } = event
     // A long segment is decoded at once, so that the trace does not keep all of it.
@@ -124,6 +138,10 @@ export class ConnectionWords {
       return { label, detail: detail === '' ? name : `${name}, ${detail}` }
     }
   }
+}
+
+function lengthOf(writes: readonly string[]): number {
+  return writes.reduce((sum, one) => sum + byteLengthOf(one), 0)
 }
 
 function byteLengthOf(base64: string): number {

@@ -1,5 +1,7 @@
 import { type Micros, microsPerSecond } from '@quorate/protocol-api'
+import type { LockWait } from '../../messages/lockstep.ts'
 import {
+  type KeepAlive,
   localhost,
   type SocketCall,
   type SocketErrorCode,
@@ -32,6 +34,8 @@ interface ConnectionsContext {
   deliver(message: Message): void
   /** @param words follow the host's name */
   warn(host: string, words: string): void
+  /** A database has given up on a host that it cannot reach, and frees the locks of that host's session. */
+  lostSession?(host: string): void
   /** A connection is refused, and no host has listened on its port yet. */
   triedUnusedPort?(host: string, port: number): void
 }
@@ -55,7 +59,7 @@ interface Endpoint {
 }
 
 /** Node.js gives up after ten probes, a second apart. */
-const keepAliveProbes = 10
+const defaultKeepAlive = { intervalMicros: microsPerSecond, probes: 10, userTimeoutMicros: 0 }
 const maxListedPorts = 6
 
 /**
@@ -136,6 +140,15 @@ export class Connections {
     return this.#stalled.size > 0
   }
 
+  /** @internal Words that follow the name of a database's host. */
+  lockWaitWords(host: string, { socket, blockers }: LockWait): string {
+    const sessionWords = (one: number) => {
+      const client = this.#socketsOf(host).get(one)?.peer.host
+      return `#${-one}${client === undefined ? '' : ` of ${client}`}`
+    }
+    return `makes ${sessionWords(socket)} wait for ${blockers.map(sessionWords).join(' and ') || 'a lock'}`
+  }
+
   started(host: string): void {
     this.#killed.delete(host)
     this.#withoutPower.delete(host)
@@ -177,7 +190,7 @@ export class Connections {
   #callOn(end: Endpoint, call: SocketCall): void {
     if (call.type === 'unread') end.hasUnread = call.hasData
     else if (call.type === 'window') end.outgoing.send({ type: 'window', bytes: call.bytes })
-    else if (call.type === 'keep-alive') this.#keepAlive(end, call.idleMicros)
+    else if (call.type === 'keep-alive') this.#keepAlive(end, call)
     else if (call.type === 'reset') this.#reset(end)
     else this.#end(end, call.type === 'close')
   }
@@ -187,8 +200,9 @@ export class Connections {
     const { crashPoints } = this.#context
     const { host, words, peer } = end
     const position = words.wrote(sideOf(end), base64)
-    const output = crashPoints?.follows(host) && words.outputOf(sideOf(end), position, base64)
-    if (output && !(crashPoints?.reach(host, output) && end.isOpen)) return undefined
+    const isFollowed = crashPoints?.follows(host) || words.session !== undefined
+    const output = isFollowed && words.outputOf(sideOf(end), position, base64)
+    if (output && crashPoints && !(crashPoints.reach(host, output) && end.isOpen)) return undefined
     this.#sendData(end, base64, position)
     return peer.host
   }
@@ -314,7 +328,13 @@ export class Connections {
       ...message,
       sentMicros,
       sentIn,
-      segment: { event, hashed, words: words.of(event, sideOf(peer), segment), withWrites },
+      segment: {
+        event,
+        hashed,
+        words: words.of(event, sideOf(peer), segment),
+        onlyPrepares: words.onlyPrepares(event, sideOf(peer), segment),
+        withWrites,
+      },
     }
   }
 
@@ -336,6 +356,8 @@ export class Connections {
     const { isOpen, host } = end
     this.#forget(end)
     if (!isOpen) return
+    if (code === 'ETIMEDOUT' && sideOf(end) === 'server' && end.words.session?.mayHoldLock)
+      this.#context.lostSession?.(end.peer.host)
     const { timeline, trace, deliver } = this.#context
     const segment = { sentMicros: timeline.testMicros, sentIn: trace.length }
     deliver({
@@ -344,8 +366,13 @@ export class Connections {
     })
   }
 
-  #keepAlive(end: Endpoint, idleMicros: Micros): void {
+  #keepAlive(end: Endpoint, options: KeepAlive): void {
     const { timeline } = this.#context
+    const { idleMicros, intervalMicros, probes, userTimeoutMicros } = {
+      ...defaultKeepAlive,
+      ...options,
+    }
+    end.outgoing.userTimeoutMicros = userTimeoutMicros
     let unanswered = 0
     const wait = (micros: Micros) => {
       end.keepAlive = timeline.after(micros, probe)
@@ -360,8 +387,15 @@ export class Connections {
         unanswered = 0
         return wait(leftMicros > 0 ? leftMicros : idleMicros)
       }
-      if (unanswered++ < keepAliveProbes) wait(microsPerSecond)
-      else this.#fail(end, 'ETIMEDOUT')
+      // As in Linux's `tcp_keepalive_timer`.
+      const silentMicros = idleMicros + unanswered * intervalMicros
+      const givesUp =
+        userTimeoutMicros > 0
+          ? unanswered > 0 && silentMicros >= userTimeoutMicros
+          : unanswered >= probes
+      if (givesUp) return this.#fail(end, 'ETIMEDOUT')
+      unanswered += 1
+      wait(intervalMicros)
     }
     timeline.cancel(end.keepAlive)
     if (idleMicros > 0) wait(idleMicros)

@@ -42,6 +42,8 @@ const retransmission = {
 
 /** The segments that one end has sent and that have not arrived. One that is lost holds up all that follow. */
 export class SegmentQueue {
+  /** How long the first segment may stay unacknowledged. With 0, the number of attempts decides. */
+  userTimeoutMicros: Micros = 0
   readonly #timeline: Timeline
   readonly #path: Path
   #queue: { segment: Segment; readonly sentAtMicros: Micros; readonly dueMicros: Micros }[] = []
@@ -140,8 +142,12 @@ export class SegmentQueue {
     const { firstMicros, attempts } = this.isConnecting ? connecting : established
     const micros = Math.min(firstMicros * 2 ** this.#failedAttempts, maxMicros)
     this.#failedAttempts += 1
-    this.#after(micros, () =>
-      this.#failedAttempts < attempts ? this.#attempt() : this.#path.timedOut(),
+    const leftMicros =
+      this.#queue[0]!.sentAtMicros + this.userTimeoutMicros - this.#timeline.nowMicros
+    const hasTimeout = this.userTimeoutMicros > 0
+    const givesUp = hasTimeout ? leftMicros <= micros : this.#failedAttempts >= attempts
+    this.#after(hasTimeout && givesUp ? Math.max(0, leftMicros) : micros, () =>
+      givesUp ? this.#path.timedOut() : this.#attempt(),
     )
   }
 

@@ -23,7 +23,7 @@ export interface ProtocolReader {
   wordsOf(side: Side, span: Span): SegmentWords[]
 }
 
-const maxTextLength = 80
+export const maxTextLength = 80
 const maxLabels = 3
 /** The two ends of a UUID tell it from others, also if it begins with a time. */
 const uuid = /\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{8}([\da-f]{4})\b/gi

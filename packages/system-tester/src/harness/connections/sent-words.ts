@@ -8,6 +8,8 @@ export interface HostOutput {
   readonly words: string
   /** Whether it is known to change nothing. A crash there has the same effect as a crash at the next change. */
   readonly isRead?: boolean
+  /** Whether a database tells its client that a write is committed. A fault just before this loses that reply. */
+  readonly confirmsCommit?: boolean
 }
 
 /** These set up a connection or a transaction, and have no effect on the data. */

@@ -86,6 +86,8 @@ export class Holders {
   readonly #stalls: Stalls
   readonly #grants: GrantOrder
   readonly #processes = new Map<string, Process>()
+  /** The hosts whose session a database has ended since their latest grant. */
+  readonly #withoutSession = new Set<string>()
   #position = 0
   /** Whether the run has no faults, and no process has exited yet. */
   #isUndisturbed: boolean
@@ -167,18 +169,24 @@ export class Holders {
     this.elections.get(holder.name)?.steppedDown(holder)
   }
 
-  dataArrived({ from, dest, sentMicros }: Pick<Message, 'from' | 'dest' | 'sentMicros'>): void {
+  dataArrived(message: Pick<Message, 'from' | 'dest' | 'sentMicros' | 'segment'>): void {
+    const { from, dest, sentMicros, segment } = message
     const { testMicros } = this.#context.timeline
     this.#maxLatencyMicros = Math.max(this.#maxLatencyMicros, testMicros - sentMicros)
     this.#stalls.dataArrived(from, dest)
     this.#grants.dataArrived(sentMicros, testMicros)
     for (const action of this.#processes.get(from)?.actions.values() ?? []) {
-      if (!action.begun) continue
+      if (!action.begun || segment?.onlyPrepares) continue
       action.isStale ??= this.staleActions.isReplaced(action.holder)
       action.traffic.requestArrived(dest, this.#now(from))
     }
     for (const { traffic } of this.#processes.get(dest)?.actions.values() ?? [])
       traffic.replyArrived(from, sentMicros, testMicros)
+  }
+
+  /** A lock that belongs to a session, such as an advisory lock, outlasts any pause of its holder. It expires only this way. */
+  lostSession(host: string): void {
+    this.#withoutSession.add(host)
   }
 
   /** @param hasExited whether the process has ended by itself */
@@ -195,7 +203,8 @@ export class Holders {
     this.#context.trace.mark(host, `has ${acquisitionWords(holder)}`)
     counts[isLeader ? 'elections' : 'locks'] += 1
     if (token !== undefined) counts.tokens += 1
-    if (isLeader && this.#hasPausedLeader(name)) counts.takeovers += 1
+    this.#withoutSession.delete(host)
+    if (isLeader && this.#hasStalledLeader(name)) counts.takeovers += 1
     if (!this.#isUnfenced(holder)) this.staleActions.acquired(holder)
     this.#stalls.acquired(host)
     if (isLeader) this.#leadersOf(name).elected(holder)
@@ -221,11 +230,11 @@ export class Holders {
     return !isLeader && this.leases.lock?.isUnfenced === true
   }
 
-  #hasPausedLeader(name: string): boolean {
-    const leaders = this.elections.get(name)?.current ?? []
-    return leaders.some(
-      ({ host }) => this.#context.nodes.get(host)?.runningSinceMicros === undefined,
-    )
+  #hasStalledLeader(name: string): boolean {
+    const { current = [], last } = this.elections.get(name) ?? {}
+    const isPaused = ({ host }: ReportedHolder) =>
+      this.#context.nodes.get(host)?.runningSinceMicros === undefined
+    return current.some(isPaused) || (last !== undefined && this.#withoutSession.has(last.host))
   }
 
   #noteAction(
@@ -256,8 +265,11 @@ export class Holders {
       host,
       `learns that its action ${type === 'failed' ? 'has' : 'was'} ${type}`,
     )
-    if (type !== 'accepted' && isFenced && open.isStale && lastRequest)
-      this.staleActions.refused(holder)
+    // The database refuses an action on an ended session by resetting its connection, which is no reply.
+    const isStale =
+      (open.isStale && lastRequest) ||
+      (this.#withoutSession.has(host) && this.staleActions.isReplaced(holder))
+    if (type !== 'accepted' && isFenced && isStale) this.staleActions.refused(holder)
     if (type !== 'accepted') return
     const action = {
       holder,

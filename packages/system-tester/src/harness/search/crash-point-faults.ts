@@ -3,8 +3,14 @@ import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import type { Target } from '@quorate/simulator/simulation/faults/fault'
 import { maxLeaseMicros } from '../../messages/workload.ts'
 import { type CrashPoint, newPoint, type PointSide } from '../crash-points.ts'
-import { between, holder, instantMicros, nodeFault, targetOf } from '../planned-faults.ts'
-import { crashKindsOf, hostsToCrash, hostsToStrike } from '../role-faults.ts'
+import { between, holder, instantMicros, nodeFault, targetOf, timingOf } from '../planned-faults.ts'
+import {
+  crashKindsOf,
+  hostsToCrash,
+  hostsToStrike,
+  restartableHosts,
+  victimHosts,
+} from '../role-faults.ts'
 import { type TestSettings, workloadNamed } from '../settings.ts'
 import { defaultWallStartMicros } from '../system-test-plan.ts'
 import type { TestFault } from '../test-fault.ts'
@@ -23,7 +29,7 @@ const fullHourMicros = 3 * microsPerSecond
 const hours = [0, 0, 3, 0, 0, 2, 0, 0, 9, 0, 0, 1, 0, 0, 4, 0, 0, 6, 0, 0, 8]
 const firstStrikeMicros = 5 * microsPerSecond
 /** The most faults of one run. */
-const maxFaults = { atCommonPoints: 4, atRarePoints: 2, atSyncs: 3, pauses: 2 }
+const maxFaults = { atCommonPoints: 4, atRarePoints: 2, atSyncs: 3, atCommits: 2, pauses: 2 }
 /** Each restart is costly, so a role with few points has only the crashes that cover them in this many turns. */
 const turnsPerRound = 3
 /** A point that a run passes more often than this comes soon, even if it came only after the run's first fault. */
@@ -56,17 +62,15 @@ export function crashPointDrafts(draw: Draw, first: TestRun): Draft[] {
   const limitMicros = fixedLimitMicros(draw)
   if (limitMicros < firstStrikeMicros + gapMicros) return []
   const random = draw.random.split('crash points')
-  const { faults, strikesMicros, periodMicros, endMicros } = drawStrikes(
-    { settings, points: first.crashPoints?.all ?? [], turn, random },
-    limitMicros,
-  )
+  const aim = { settings, points: first.crashPoints?.all ?? [], turn, random }
+  const { faults, strikesMicros, periodMicros, endMicros } = drawStrikes(aim, limitMicros)
   const startUpMicros = first.timeline.nowMicros - first.timeline.testMicros
   const hourMicros = (hours[turn % hours.length] as number) * 3_600 * microsPerSecond
   const wallStartMicros =
     defaultWallStartMicros + hourMicros - 1_000 * Math.round(startUpMicros / 1_000) - fullHourMicros
   return [
     {
-      faults: [...faultsAtFullHour(settings, turn, random), ...faults],
+      faults: [...lostReplies(aim), ...faultsAtFullHour(settings, turn, random), ...faults],
       endMicros,
       keepsRequestAt: (atMicros) => keepsRequestAt(atMicros, strikesMicros, periodMicros),
       plan: { looksAgain: true, wallStartMicros },
@@ -151,6 +155,25 @@ function tornWrites(
   return Array.from({ length: maxFaults.atSyncs }, (_, i) => {
     const { name } = syncs[(turn * maxFaults.atSyncs + i) % syncs.length] as CrashPoint
     return aimed('power-loss', fromMicros + 2 * i * gapMicros, [`before-${name}`], instantMicros)
+  })
+}
+
+/** A client that loses the reply to a commit cannot know that its write took effect, and may repeat it. */
+function lostReplies({ settings, points, turn, random }: Aim): TestFault[] {
+  const mayReset = settings.randomFaults.includes('reset')
+  const [crash] = crashKindsOf(settings)
+  const hosts = mayReset ? victimHosts(settings) : crash ? restartableHosts(settings) : []
+  const commits = pointsOf(settings, hosts, points).filter(({ confirmsCommit }) => confirmsCommit)
+  return inTurn(commits, turn, maxFaults.atCommits, ['before']).map((trigger, i) => {
+    // These come in the first burst of requests, so that no other fault disturbs the client's retry.
+    const atMicros = (1 + i) * requestWindows.burstMicros
+    return mayReset
+      ? {
+          action: { kind: 'reset', target: it },
+          ...timingOf(atMicros, trigger),
+          forMicros: undefined,
+        }
+      : aimed(crash as Kind, atMicros, [trigger], downMicros(random))
   })
 }
 

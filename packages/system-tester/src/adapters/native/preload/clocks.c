@@ -31,10 +31,13 @@ REPLACES int clock_gettime(clockid_t clock, struct timespec *time) {
   return 0;
 }
 
+__attribute__((weak)) int64_t read_wall_clock(void) { return wall_micros; }
+
 REPLACES int gettimeofday(struct timeval *restrict time, void *restrict zone) {
   (void)zone;
-  time->tv_sec = wall_micros / MICROS_PER_SECOND;
-  time->tv_usec = wall_micros % MICROS_PER_SECOND;
+  int64_t micros = read_wall_clock();
+  time->tv_sec = micros / MICROS_PER_SECOND;
+  time->tv_usec = micros % MICROS_PER_SECOND;
   return 0;
 }
 

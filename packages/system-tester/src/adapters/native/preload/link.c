@@ -7,7 +7,7 @@
 
 #include "preload.h"
 
-enum { LINK_DESCRIPTOR = 3, MAX_HELD_BYTES = 65536 };
+enum { MAX_HELD_BYTES = 65536 };
 
 int64_t monotonic_micros, wall_micros;
 bool reports_files;
@@ -104,6 +104,15 @@ void link_write_stream(int fd, const void *data, size_t length) {
   buffer_drop(text, whole);
   // The log is passed on at once, since the program may be about to spin or abort.
   if (fd == STDERR_FILENO && ends_line) fflush(reports);
+}
+
+static ssize_t write_to_link(void *fd, const char *data, size_t length) {
+  link_write_stream((int)(intptr_t)fd, data, length);
+  return (ssize_t)length;
+}
+
+FILE *open_link_stream(int fd) {
+  return fopencookie((void *)(intptr_t)fd, "w", (cookie_io_functions_t){.write = write_to_link});
 }
 
 void link_begin_operation(const char *kind) {

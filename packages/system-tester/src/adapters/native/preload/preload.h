@@ -1,6 +1,6 @@
 // A library for LD_PRELOAD that gives a dynamically linked program virtual time. It replaces the functions of the
-// C library that the program uses. It is built from the files in this folder, together with those in either rust/ or
-// redis/. Only one thread runs at a time, so nothing here needs a lock.
+// C library that the program uses. preload-library.ts lists the folders from which it is built for each kind of
+// program. Only one thread runs at a time, so nothing here needs a lock.
 #pragma once
 
 #include <dlfcn.h>
@@ -41,6 +41,7 @@ void buffer_drop(Buffer *buffer, size_t length);
 size_t buffer_take(Buffer *buffer, void *target, size_t max_length);
 
 // link.c: the connection to the harness.
+enum { LINK_DESCRIPTOR = 3 };
 extern int64_t monotonic_micros, wall_micros;
 extern bool reports_files;
 // The lines that the harness has sent, and that the program has not read.
@@ -60,8 +61,10 @@ void link_end_operation(void);
 void link_begin_event(const char *name, const char *event);
 void link_end_event(void);
 _Noreturn void link_escape(const char *action);
+// A stream that leads to the harness, as the node's standard output or standard error.
+FILE *open_link_stream(int fd);
 
-// scheduler.c: one thread at a time.
+// threads/scheduler.c: one thread at a time. PostgreSQL has no threads, and defines in waits.c what it needs of this.
 // Runtimes size their thread pools by this, and a seed must give the same run on every machine.
 enum { PROCESSORS = 2 };
 // Threads wait for this address until a line arrives or another thread writes to a descriptor.
@@ -80,12 +83,15 @@ void write_base64(FILE *file, const void *data, size_t length);
 size_t decode_base64(char *text);
 
 // clocks.c
-// Whether a thread that keeps reading the clock is put to sleep. Each of rust/ and redis/ defines this.
+// Whether a thread that keeps reading the clock is put to sleep. Each kind of program defines this.
 extern const bool clock_reads_are_polls;
+// What `gettimeofday` returns. A kind of program may define its own version.
+int64_t read_wall_clock(void);
 int64_t deadline_after(int timeout_ms);
 int64_t deadline_of(const struct timespec *time, clockid_t clock, bool is_absolute);
 
 // randomness.c
+extern pid_t process_id;
 void random_start(uint64_t seed);
 uint64_t random_next(void);
 void random_fill(void *buffer, size_t length);

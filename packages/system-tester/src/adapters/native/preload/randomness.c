@@ -7,7 +7,7 @@
 #include "preload.h"
 
 static uint64_t state;
-static pid_t process_id = 1;
+pid_t process_id = 1;
 
 void random_start(uint64_t seed) {
   state = seed;

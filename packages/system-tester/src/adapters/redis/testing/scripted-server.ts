@@ -37,7 +37,7 @@ export class ScriptedServer {
     const prepared = await prepareRedis(redisHosts, neverAborted)
     if ('unsupported' in prepared) throw new Error(prepared.unsupported)
     const settings = { directory: temporaryFolder(), stepTimeoutMs, signal: neverAborted }
-    const adapter = redisAdapter({ hosts: new Map(), redisHosts }, prepared, settings)
+    const adapter = redisAdapter({ hostNames: ['n0'], redisHosts }, prepared, settings)
     onTestFinished(() => adapter.close())
     const server = new ScriptedServer(
       adapter.program.start(seed, { name: 'n0', reportsFiles: true }),

@@ -1,7 +1,6 @@
 // Reading, writing and polling descriptors. Besides its sockets, the server has pipes by which its threads wake it.
 #include <limits.h>
 #include <stdlib.h>
-#include <sys/epoll.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -31,27 +30,12 @@ REPLACES ssize_t writev(int fd, const struct iovec *parts, int count) {
   return written;
 }
 
-REPLACES int close(int fd) {
-  Socket *socket = socket_of(fd);
-  if (socket) socket_close(socket);
-  return REAL(close)(fd);
-}
-
-REPLACES int epoll_ctl(int epoll_fd, int operation, int fd, struct epoll_event *event) {
-  Socket *socket = socket_of(fd);
-  if (!socket) return REAL(epoll_ctl)(epoll_fd, operation, fd, event);
-  socket_watch(socket, operation == EPOLL_CTL_DEL ? &(struct epoll_event){0} : event);
-  return 0;
-}
-
 REPLACES int epoll_wait(int fd, struct epoll_event *events, int max_events, int timeout_ms) {
   has_polled = true;
   for (int64_t deadline = deadline_after(timeout_ms);;) {
     sockets_receive();
     save_if_due();
-    int ready = sockets_poll(events, max_events);
-    int pipes = ready < max_events ? REAL(epoll_wait)(fd, events + ready, max_events - ready, 0) : 0;
-    if (pipes > 0) ready += pipes;
+    int ready = sockets_poll(fd, events, max_events);
     if (ready > 0 || deadline < monotonic_micros) return ready;
     // Events may arrive together with the timeout.
     if (!wait_for(&descriptors_changed, deadline)) deadline = monotonic_micros - 1;

@@ -9,6 +9,7 @@
 
 #include "redis.h"
 
+const char opened_socket[] = "opened another socket" IS_REFUSED;
 static const char connected[] = "tried to connect to another server" IS_REFUSED;
 
 __attribute__((constructor)) static void confine(void) {

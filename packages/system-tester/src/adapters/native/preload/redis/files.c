@@ -17,15 +17,6 @@ static ino_t append_only_inode;
 
 static bool is_own(const char *path) { return path[0] != '/' && !strstr(path, "../"); }
 
-static ssize_t write_to_link(void *fd, const char *data, size_t length) {
-  link_write_stream((int)(intptr_t)fd, data, length);
-  return (ssize_t)length;
-}
-
-FILE *open_link_stream(int fd) {
-  return fopencookie((void *)(intptr_t)fd, "w", (cookie_io_functions_t){.write = write_to_link});
-}
-
 // stdio does not go through the `write` that we replace.
 __attribute__((constructor)) static void redirect_log(void) {
   stdout = stderr = open_link_stream(STDERR_FILENO);

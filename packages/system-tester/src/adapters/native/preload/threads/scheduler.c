@@ -10,7 +10,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "preload.h"
+#include "../preload.h"
 
 // These are the figures of polling-cost.ts, which explains them.
 enum { POLLS_PER_CHARGE = 1000, MIN_CHARGE_MICROS = 1000, MAX_CHARGE_MICROS = 10000 };

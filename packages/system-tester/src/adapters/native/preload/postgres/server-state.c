@@ -1,0 +1,31 @@
+// Reads the server's state through the symbols that it exports for extensions. A session of our own could ask in SQL,
+// but it would take a connection, and show in pg_stat_activity.
+#include "postgres.h"
+
+typedef uintptr_t Datum;
+
+// A one-dimensional ArrayType of int4 without nulls, as in utils/array.h.
+typedef struct {
+  int32_t bytes, dimensions, data_offset, element_type, length, lower_bound;
+  int32_t elements[];
+} IntegerArray;
+
+// From access/xact.h and utils/wait_event.h.
+enum { SYNCHRONOUS_COMMIT_OFF = 0, WAIT_CLASS_MASK = 0x7f000000, WAIT_CLASS_LOCK = 0x03000000 };
+
+extern int synchronous_commit;
+extern uint32_t *my_wait_event_info;
+Datum pg_blocking_pids(void *call);
+Datum DirectFunctionCall1Coll(Datum (*function)(void *), uint32_t collation, Datum argument);
+
+void refuse_asynchronous_commit(void) {
+  if (synchronous_commit == SYNCHRONOUS_COMMIT_OFF)
+    link_escape("got the setting synchronous_commit = off, but the test does not model the loss of commits: leave it on");
+}
+
+void report_blockers(void) {
+  if ((*my_wait_event_info & WAIT_CLASS_MASK) != WAIT_CLASS_LOCK) return;
+  const IntegerArray *blockers = (void *)DirectFunctionCall1Coll(pg_blocking_pids, 0, (Datum)process_id);
+  for (int index = 0; blockers->dimensions > 0 && index < blockers->length; index++)
+    report_process("blocks", blockers->elements[index]);
+}
