@@ -3,6 +3,7 @@ import type { Micros } from '@quorate/protocol-api'
 import { isObject, type JsonObject, parseJson } from '../messages/json.ts'
 
 import type { SocketEvent } from '../messages/sockets.ts'
+import type { SqlSegment } from './connections/postgres-words.ts'
 import type { SegmentWords } from './connections/segment-words.ts'
 
 interface SegmentOfMessage {
@@ -10,8 +11,8 @@ interface SegmentOfMessage {
   /** What the trace hashes in place of the message's line. */
   readonly hashed: string
   readonly words: () => SegmentWords
-  /** Whether its data only prepares a later request, and has no effect of its own. */
-  readonly onlyPrepares?: boolean
+  /** @internal Present if it has data of a session of PostgreSQL. */
+  readonly sql?: SqlSegment | undefined
   /** The same message with other data. */
   withWrites(writes: readonly string[]): Message
 }

@@ -1,5 +1,6 @@
 import type { Micros } from '@quorate/protocol-api'
 import { type JsonObject, jsonText } from '../messages/json.ts'
+import type { SqlSegment } from './connections/postgres-words.ts'
 import type { SegmentWords } from './connections/segment-words.ts'
 import { excerptOf, isClient, type Message, typeOf } from './message.ts'
 
@@ -20,6 +21,8 @@ export class TracedMessage {
   readonly isHandshake: boolean
   /** Whether it is a segment with data. */
   readonly isData: boolean
+  /** @internal Present if it has data of a session of PostgreSQL. */
+  readonly sql: SqlSegment | undefined
   readonly #type: string
   readonly #words: (() => SegmentWords) | undefined
   /** Few traces are ever shown, so a small body becomes text only then. */
@@ -36,6 +39,7 @@ export class TracedMessage {
     this.isHandshake = segment === 'accept' || segment === 'connected'
     this.isAcknowledgement = segment === 'window'
     this.isData = segment === 'data'
+    this.sql = message.segment?.sql
     this.#fields =
       message.line.length > maxKeptLength ? this.#textOf(message.body, true) : message.body
   }

@@ -21,7 +21,7 @@ export interface CausalEvents {
   readonly witnesses: ReadonlySet<number>
   /** Those that serve the operations of the violation. */
   readonly ofEvidence: ReadonlySet<number>
-  /** Those that are folded last: the mentions of these operations' ids, the faults that matter, and the steps of `silences`. */
+  /** Those that are folded last: these operations' SQL, the mentions of their ids, the faults that matter, and the steps of `silences`. */
   readonly preferred: ReadonlySet<number>
   /** The hosts that had fallen silent before the violation showed. */
   readonly silences: readonly Silence[]
@@ -49,6 +49,8 @@ const maxExchangesAfterFault = 2
 const maxExplainedCrashes = 2
 /** A shrunk run needs each of its faults, and seldom has more than this. */
 const maxPreferredFaults = 4
+/** This is room for two short transactions. */
+const maxPreferredStatements = 10
 
 /**
  * A program's state is not known, so its messages are followed instead: forwards from each request, and backwards from
@@ -113,8 +115,26 @@ export function causalEvents(
   ])
   const witnesses = new Set([...replies, ...blamed])
   const faults = [...faultsBetween(mentioning, events), ...fewFaults(events, end)]
-  const preferred = new Set([...mentioning, ...interrupted, ...faults, ...ofSilences])
+  const ofSql = sqlSteps(evidence, follow, events)
+  const preferred = new Set([...ofSql, ...mentioning, ...interrupted, ...faults, ...ofSilences])
   return { witnesses, ofEvidence, preferred, silences, causes, failure: blamed[0], end }
+}
+
+/** The first statements of some operations, and their results. They show how transactions have interleaved. */
+function sqlSteps(
+  operations: readonly Operation[],
+  follow: (operation: Operation) => number[],
+  events: readonly TraceEvent[],
+): number[] {
+  const numbers = operations.filter(({ invocation }) => !invocation.isFinal).flatMap(follow)
+  const isStep = (number: number) => {
+    const kind = events[number]?.message?.sql?.kind
+    return kind === 'statement' || kind === 'result'
+  }
+  return [...new Set(numbers)]
+    .filter(isStep)
+    .sort((one, other) => one - other)
+    .slice(0, maxPreferredStatements)
 }
 
 /** The start of each fault, if there are only a few. A kill is drawn as the crashes that follow it. */
@@ -152,7 +172,10 @@ function mentionsOf(
     if (!ids.some((id) => mentions(text, id))) continue
     const request = events[causeOf[number] ?? -1]?.message
     const isReply = sent !== undefined && request?.from === sent.dest && request.isData
-    if (isReply && chainTo(number, 0, causeOf).slice(0, 4).some(isRead)) continue
+    // A read through a database may take many steps.
+    const chain = chainTo(number, 0, causeOf)
+    const hasSql = chain.some((one) => events[one]?.message?.sql)
+    if (hasSql ? chain.some(isRead) : isReply && chain.slice(0, 4).some(isRead)) continue
     const kind = `${sent?.from} ${isReply ? request.type : sent?.type}`
     counts.set(kind, (counts.get(kind) ?? 0) + 1)
     if ((counts.get(kind) ?? 0) <= maxMentionsPerKind) found.push(number)
@@ -338,17 +361,27 @@ function endOf(
 
 /**
  * For each event, the event that sent its message or began its asynchronous work; −1 if there is none. What a ready role
- * sends after some work of its own is taken for the reply to the receiver's last data.
+ * sends after some work of its own is taken for the reply to the receiver's last data. A database answers the last data
+ * of the same session, even if another session's commit has ended the wait.
  */
 function causesIn({ trace: { events }, workload }: TestRun): number[] {
   const services = servicesOf(workload)
   const latest = new Map<string, number>()
   const requests = new Map<string, number>()
+  const requestOf = ({ from, dest, sentIn, isData, sql }: TracedMessage) => {
+    if (sql?.sender === 'server' && sql.kind !== 'notification') return requests.get(sql.session)
+    const origin = events[sentIn]
+    const isLateReply = isData && origin && isInsideService(origin, services)
+    return isLateReply ? requests.get(`${dest} ${from}`) : undefined
+  }
   return events.map(({ kind, who, message, work }, number) => {
-    const origin = events[message?.sentIn ?? -1]
-    const isLateReply = message?.isData && origin && isInsideService(origin, services)
-    const request = isLateReply ? requests.get(`${who} ${message.from}`) : undefined
-    const cause = request ?? message?.sentIn ?? (work ? latest.get(who) : undefined) ?? -1
+    const cause =
+      (message && requestOf(message)) ??
+      message?.sentIn ??
+      (work ? latest.get(who) : undefined) ??
+      -1
+    if (kind === 'deliver' && message?.sql?.sender === 'client')
+      requests.set(message.sql.session, number)
     if (kind !== 'lost') latest.set(who, number)
     if (kind === 'deliver' && message?.isData && !services.includes(message.from))
       requests.set(`${message.from} ${who}`, number)

@@ -17,6 +17,11 @@ export function isControl({ message }: TraceEvent, events: readonly TraceEvent[]
   return controlLabel.test(message.type) || (isAnswer && controlLabel.test(request.type))
 }
 
+/** Whether a database only confirms a statement. The step of the statement already shows that reply. */
+export function isCommandTag({ message }: TraceEvent): boolean {
+  return message?.sql?.sender === 'server' && message.sql.kind === 'other'
+}
+
 /** Whether an event is internal to a ready role: its timers, its disk, and the traffic between its members. */
 export function isInsideService(
   { kind, who, message }: TraceEvent,

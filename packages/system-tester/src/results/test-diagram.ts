@@ -14,7 +14,7 @@ import { faultWords, workWords } from './event-words.ts'
 import { HostNames } from './host-names.ts'
 import { logWords } from './log-words.ts'
 import { firstViolation } from './report.ts'
-import { isControl, isHandshake, isInsideService, isSetUp } from './routine-events.ts'
+import { isCommandTag, isControl, isHandshake, isInsideService, isSetUp } from './routine-events.ts'
 import { type CheckedRun, operationsInEvidence } from './shrink.ts'
 
 /** The operations of an explanation have the replies that matter in full. */
@@ -125,6 +125,8 @@ class TestDrawing {
     const isFailure = number === this.#causal?.failure
     // The files and the log of a ready role say nothing about the user's code.
     if (isFailure || !this.#services.includes(who)) this.#addEffects(event, lane, isFailure)
+    else
+      for (const words of event.marks ?? []) builder.mark(lane, 'output', this.#names.within(words))
     const reply = this.#replies.get(number)
     const replied = this.#events[reply ?? -1]?.message
     if (replied) this.#addCall(replied)
@@ -171,7 +173,7 @@ class TestDrawing {
     const isCrash = kind === 'crash' || (kind === 'shutdown' && event.isEnd)
     const hasEffects = numbers.length > 1 || (event.log ?? event.files ?? event.marks) !== undefined
     const isQuiet =
-      ((isHandshake(event) || isControl(event, this.#events)) &&
+      ((isHandshake(event) || isControl(event, this.#events) || isCommandTag(event)) &&
         event.kind !== 'lost' &&
         !hasEffects) ||
       (isSetUp(event) && event.log === undefined) ||
@@ -205,12 +207,7 @@ class TestDrawing {
       isOfKernel || isControl(event, this.#events) || isInsideService(event, this.#services)
     builder.add({
       label,
-      // The number of a connection matters only where it begins and ends.
-      detail: isOfKernel
-        ? connectionWords(fields)
-        : this.#isSystem
-          ? fields.replace(/^#\d+(, )?/, '')
-          : fields,
+      detail: this.#isSystem ? segmentDetail(message) : fields,
       fromLane: this.#laneOf(from),
       toLane: this.#laneOf(dest),
       sent: isClient(from) ? builder.now : isUntold ? undefined : this.#places.get(origin),
@@ -244,6 +241,12 @@ class TestDrawing {
   #laneOf(id: string): number {
     return isClient(id) ? this.#ids.length : this.#ids.indexOf(id)
   }
+}
+
+/** The number of a connection matters only where it begins and ends, and for the sessions of a database, which interleave. */
+function segmentDetail({ isData, sql, fields }: TracedMessage): string {
+  if (!isData) return connectionWords(fields)
+  return sql ? fields.replace('#', 'session ') : fields.replace(/^#\d+(, )?/, '')
 }
 
 function connectionWords(fields: string): string {

@@ -144,7 +144,7 @@ export class ServerProcesses {
   #addChild(id: number, realId: number, socket: number): void {
     const link = this.#links.next().then(({ value }) => (value as [Socket])[0])
     // Two backends with the same seed would generate the same UUIDs, so 32 bits are too few.
-    const seed = Math.floor(new Random(this.#options.seed).split(id).uniform(0, 2 ** 53))
+    const seed = new Random(this.#options.seed).split(id).below(2 ** 53)
     const child = ServerProcess.onSocket(link, seed, (...args) => this.#receive(...args))
     child.realId = realId
     child.session = this.#sessions.get(socket)

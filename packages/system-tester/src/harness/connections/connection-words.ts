@@ -1,7 +1,7 @@
 import { pluralize } from '@quorate/primitives/quantity'
 import type { SocketEvent } from '../../messages/sockets.ts'
 import { Http2Words } from './http2-words.ts'
-import { PostgresWords } from './postgres-words.ts'
+import { PostgresWords, type SqlSegment } from './postgres-words.ts'
 import { RedisWords } from './redis-words.ts'
 import type { Placement } from './segment-queue.ts'
 import {
@@ -92,10 +92,11 @@ export class ConnectionWords {
     return { words: `${words} ${this.#route}`, isRead: this.#route.startsWith('GET ') }
   }
 
-  /** Whether a client's data only opens a session of PostgreSQL, or prepares a statement or a transaction. */
-  onlyPrepares(event: SocketEvent, sender: Side, { position = 0 }: Placement): boolean {
-    if (event.type !== 'data' || sender !== 'client' || !this.session) return false
-    return this.session.onlyPrepares({ start: position, end: position + lengthOf(event.writes) })
+  /** Undefined unless the event has data of a session of PostgreSQL. */
+  sqlOf(event: SocketEvent, sender: Side, { position = 0 }: Placement): SqlSegment | undefined {
+    if (event.type !== 'data' || !this.session) return undefined
+    const span = { start: position, end: position + lengthOf(event.writes) }
+    return { session: this.#name, sender, kind: this.session.kindIn(sender, span) }
   }
 
   /** Protocols such as PostgreSQL's start TLS after some plain text, so every write may begin a handshake. */

@@ -144,9 +144,9 @@ export class Connections {
   lockWaitWords(host: string, { socket, blockers }: LockWait): string {
     const sessionWords = (one: number) => {
       const client = this.#socketsOf(host).get(one)?.peer.host
-      return `#${-one}${client === undefined ? '' : ` of ${client}`}`
+      return `session ${-one}${client === undefined ? '' : ` of ${client}`}`
     }
-    return `makes ${sessionWords(socket)} wait for ${blockers.map(sessionWords).join(' and ') || 'a lock'}`
+    return `makes session ${-socket} wait for ${blockers.map(sessionWords).join(' and ') || 'a lock'}`
   }
 
   started(host: string): void {
@@ -332,7 +332,7 @@ export class Connections {
         event,
         hashed,
         words: words.of(event, sideOf(peer), segment),
-        onlyPrepares: words.onlyPrepares(event, sideOf(peer), segment),
+        sql: words.sqlOf(event, sideOf(peer), segment),
         withWrites,
       },
     }

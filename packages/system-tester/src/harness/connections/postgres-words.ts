@@ -20,13 +20,26 @@ import {
 import type { HostOutput } from './sent-words.ts'
 import { type StatementName, statementNameOf } from './sql-words.ts'
 
+/**
+ * What a segment of a session has, from the most telling to the least. A `result` has rows or an error, or says that no row matched. A `preparation`
+ * only opens the session, or prepares a statement or a transaction.
+ */
+const sqlKinds = ['statement', 'result', 'notification', 'other', 'preparation'] as const
+type SqlKind = (typeof sqlKinds)[number]
+
+export interface SqlSegment {
+  /** The name of its connection. */
+  readonly session: string
+  readonly sender: Side
+  readonly kind: SqlKind
+}
+
 /** Some messages that belong together, such as the Parse, Bind, Execute and Sync of one statement. */
 interface Entry extends SegmentWords, Span {
   end: number
   /** Where the message ends that has the effect. */
   readonly effectEnd: number
-  /** Whether it only opens the session, or prepares a statement or a transaction. */
-  readonly isPreparation?: boolean
+  readonly kind: SqlKind
   output?: HostOutput | undefined
 }
 
@@ -96,10 +109,12 @@ export class PostgresWords implements ProtocolReader {
     return outputs.find(({ isRead }) => !isRead) ?? outputs[0]
   }
 
-  /** Whether the client's bytes in this span run no statement that reads or writes. */
-  onlyPrepares(span: Span): boolean {
-    const entries = overlapping(this.#entries.client, span)
-    return entries.every(({ isPreparation, effectEnd }) => isPreparation || effectEnd > span.end)
+  /** A statement counts only in the span that completes it. */
+  kindIn(side: Side, span: Span): SqlKind {
+    const kinds = overlapping(this.#entries[side], span).flatMap(({ kind, effectEnd }) =>
+      effectEnd > span.start && effectEnd <= span.end ? kind : [],
+    )
+    return sqlKinds.find((kind) => kinds.includes(kind)) ?? 'preparation'
   }
 
   #readRequest(message: PostgresMessage): void {
@@ -126,7 +141,9 @@ export class PostgresWords implements ProtocolReader {
     this.#awaitsRefusal = !parameters && !isCancellation
     const database = parameters?.get('database') ?? parameters?.get('user')
     const label = isCancellation ? 'cancel' : 'startup'
-    this.#add('client', message, label, database, { isPreparation: !isCancellation })
+    this.#add('client', message, label, database, {
+      kind: isCancellation ? 'other' : 'preparation',
+    })
   }
 
   #readRefusal(bytes: string): boolean {
@@ -140,7 +157,7 @@ export class PostgresWords implements ProtocolReader {
   #endRequest(message: PostgresMessage): void {
     const [parsed, last] = [this.#parsed, this.#entries.client.at(-1)]
     this.#parsed = undefined
-    if (parsed) this.#add('client', message, 'prepare', parsed.label, { isPreparation: true })
+    if (parsed) this.#add('client', message, 'prepare', parsed.label, { kind: 'preparation' })
     else if (last) last.end = message.end
   }
 
@@ -159,7 +176,8 @@ export class PostgresWords implements ProtocolReader {
     const output = words === undefined ? undefined : { words, isRead: effect === 'read' }
     const text = statementText(sql, values)
     const detail = text.toUpperCase() === label ? '' : text
-    this.#add('client', message, label, detail, { output, isPreparation: effect === 'setting' })
+    const kind = effect === 'setting' ? 'preparation' : 'statement'
+    this.#add('client', message, label, detail, { output, kind })
   }
 
   #readReply(message: PostgresMessage): void {
@@ -167,12 +185,16 @@ export class PostgresWords implements ProtocolReader {
     if (type === 'T') this.#columns = columnsIn(body)
     else if (type === 'D' && this.#rows.length < maxRows) this.#rows.push(this.#rowText(body))
     else if (type === 'C' || type === 's')
-      this.#add('server', message, resultLabel(body), this.#rows.join('; '))
+      this.#add('server', message, resultLabel(body), this.#rows.join('; '), {
+        kind: this.#rows.length > 0 || body.endsWith(' 0\0') ? 'result' : 'other',
+      })
     else if (type === 'E') {
       const field = (code: string) => new RegExp(`(?:^|\0)${code}([^\0]*)`).exec(body)?.[1]
-      this.#add('server', message, `error ${field('C')}`, field('M'))
+      this.#add('server', message, `error ${field('C')}`, field('M'), { kind: 'result' })
     } else if (type === 'A')
-      this.#add('server', message, 'notification', body.slice(4).replaceAll('\0', ' '))
+      this.#add('server', message, 'notification', body.slice(4).replaceAll('\0', ' '), {
+        kind: 'notification',
+      })
     else if (type === 'G') this.#add('server', message, 'ready for COPY data')
     else if (type === 'Z') this.#endReply(message)
   }
@@ -207,7 +229,14 @@ export class PostgresWords implements ProtocolReader {
   ) {
     const entries = this.#entries[side]
     const words = { label: lineOf(label), detail: lineOf(detail) }
-    entries.push({ ...words, start: entries.at(-1)?.end ?? 0, end, effectEnd: end, ...more })
+    entries.push({
+      ...words,
+      kind: 'other',
+      start: entries.at(-1)?.end ?? 0,
+      end,
+      effectEnd: end,
+      ...more,
+    })
     if (side === 'server') [this.#columns, this.#rows] = [[], []]
   }
 }

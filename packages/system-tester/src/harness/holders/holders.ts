@@ -176,7 +176,7 @@ export class Holders {
     this.#stalls.dataArrived(from, dest)
     this.#grants.dataArrived(sentMicros, testMicros)
     for (const action of this.#processes.get(from)?.actions.values() ?? []) {
-      if (!action.begun || segment?.onlyPrepares) continue
+      if (!action.begun || segment?.sql?.kind === 'preparation') continue
       action.isStale ??= this.staleActions.isReplaced(action.holder)
       action.traffic.requestArrived(dest, this.#now(from))
     }
