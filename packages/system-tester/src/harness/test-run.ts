@@ -261,7 +261,7 @@ export class TestRun {
       delays,
       killAlwaysResets: plan.killAlwaysResets === true,
       warn: (node, words) => this.warn(node, words),
-      lostSession: (host) => this.holders?.lostSession(host),
+      sessionLost: (session) => this.holders?.sessionLocks.sessionLost(session),
       triedUnusedPort: (host, port) =>
         this.incidents.add(this.nodes.get(host) as NodeUnderTest, {
           kind: 'port',

@@ -119,6 +119,8 @@ export interface HostDeployment {
   readonly hasStart?: boolean
   /** Whether it is a Redis that restarts from a snapshot. */
   readonly takesSnapshots: boolean
+  /** Whether it is a database whose locks may belong to sessions. */
+  readonly hasSessions?: boolean
   /** The server to which a client on this host is assigned. */
   readonly server?: string
 }

@@ -15,6 +15,7 @@ export function deploymentOf(role: Role, { server }: HostContext): HostDeploymen
     maxOutageMicros: role.maxOutageMs && 1_000 * role.maxOutageMs,
     hasStart: role.start !== undefined,
     takesSnapshots: role.service === 'redis' && persistenceOf(role.config).mode === 'snapshots',
+    hasSessions: role.service === 'postgres',
     server: server.name,
   }
 }

@@ -30,7 +30,7 @@ const frameNames: { readonly [opcode: number]: string } = {
 
 /** Puts what one connection carries into words. It knows HTTP/1.1, WebSocket, HTTP/2, Redis, PostgreSQL and the beginning of TLS. */
 export class ConnectionWords {
-  readonly #name: string
+  readonly name: string
   #protocol: 'TLS' | 'WebSocket' | 'other' | undefined
   /** One for each protocol that the connection may still speak. */
   #readers: readonly ProtocolReader[] = [new Http2Words(), new RedisWords(), new PostgresWords()]
@@ -39,7 +39,7 @@ export class ConnectionWords {
   #route: string | undefined
 
   constructor(number: number) {
-    this.#name = `#${number}`
+    this.name = `#${number}`
   }
 
   /** Its bytes and their number then differ from run to run, since OpenSSL's randomness does not follow the seed. */
@@ -96,7 +96,8 @@ export class ConnectionWords {
   sqlOf(event: SocketEvent, sender: Side, { position = 0 }: Placement): SqlSegment | undefined {
     if (event.type !== 'data' || !this.session) return undefined
     const span = { start: position, end: position + lengthOf(event.writes) }
-    return { session: this.#name, sender, kind: this.session.kindIn(sender, span) }
+    const { mayHoldLock } = this.session
+    return { session: this.name, sender, kind: this.session.kindIn(sender, span), mayHoldLock }
   }
 
   /** Protocols such as PostgreSQL's start TLS after some plain text, so every write may begin a handshake. */
@@ -113,7 +114,7 @@ export class ConnectionWords {
     sender: Side,
     { position = 0, isContinuation }: Placement,
   ): () => SegmentWords {
-    const name = this.#name
+    const { name } = this
     if (event.type === 'accept')
       return () => ({ label: 'connect', detail: `${name} to port ${event.port}` })
     if (event.type === 'error') return () => ({ label: errorLabels[event.code], detail: name })

@@ -34,8 +34,8 @@ interface ConnectionsContext {
   deliver(message: Message): void
   /** @param words follow the host's name */
   warn(host: string, words: string): void
-  /** A database has given up on a host that it cannot reach, and frees the locks of that host's session. */
-  lostSession?(host: string): void
+  /** A database's end of a session is closed, although its client has not ended the connection. */
+  sessionLost?(session: string): void
   /** A connection is refused, and no host has listened on its port yet. */
   triedUnusedPort?(host: string, port: number): void
 }
@@ -356,8 +356,6 @@ export class Connections {
     const { isOpen, host } = end
     this.#forget(end)
     if (!isOpen) return
-    if (code === 'ETIMEDOUT' && sideOf(end) === 'server' && end.words.session?.mayHoldLock)
-      this.#context.lostSession?.(end.peer.host)
     const { timeline, trace, deliver } = this.#context
     const segment = { sentMicros: timeline.testMicros, sentIn: trace.length }
     deliver({
@@ -408,6 +406,8 @@ export class Connections {
 
   #close(end: Endpoint): void {
     if (end.isOpen) this.#socketsOf(end.host).delete(end.socket)
+    if (end.isOpen && sideOf(end) === 'server' && end.words.session && !end.peer.hasEnded)
+      this.#context.sessionLost?.(end.words.name)
     end.isOpen = false
     this.#context.timeline.cancel(end.keepAlive)
   }

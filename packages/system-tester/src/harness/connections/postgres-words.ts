@@ -32,6 +32,7 @@ export interface SqlSegment {
   readonly session: string
   readonly sender: Side
   readonly kind: SqlKind
+  readonly mayHoldLock: boolean
 }
 
 /** Some messages that belong together, such as the Parse, Bind, Execute and Sync of one statement. */

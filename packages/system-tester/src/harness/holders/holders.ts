@@ -17,6 +17,7 @@ import {
 } from './holder-records.ts'
 import { Leaders } from './leaders.ts'
 import { MutualExclusion } from './mutual-exclusion.ts'
+import { SessionLocks } from './session-locks.ts'
 import { StaleActions } from './stale-actions.ts'
 import { Stalls } from './stalls.ts'
 import { TokenOrder } from './token-order.ts'
@@ -79,6 +80,8 @@ export class Holders {
   /** Whether two holders of one name have acted. The actions of a single holder cannot conflict. */
   haveTwoActed = false
   readonly staleActions = new StaleActions()
+  /** @internal */
+  readonly sessionLocks = new SessionLocks()
   /** When the test ended its faults. */
   faultsEndedMicros: Micros = Number.POSITIVE_INFINITY
   readonly #context: HoldersContext
@@ -86,8 +89,6 @@ export class Holders {
   readonly #stalls: Stalls
   readonly #grants: GrantOrder
   readonly #processes = new Map<string, Process>()
-  /** The hosts whose session a database has ended since their latest grant. */
-  readonly #withoutSession = new Set<string>()
   #position = 0
   /** Whether the run has no faults, and no process has exited yet. */
   #isUndisturbed: boolean
@@ -133,9 +134,12 @@ export class Holders {
     return [...this.#checks.values()].map(({ tokens }) => tokens)
   }
 
-  /** Whether a fault may have stalled the holder of a lock past its lease before this action arrived. */
+  /** Whether a fault may have stalled the holder of a lock past its lease, or ended its session, before this action arrived. */
   isAfterStall(action: Action): boolean {
-    return !action.holder.isLeader && this.#stalls.explain(action)
+    const { holder } = action
+    return (
+      !holder.isLeader && (this.sessionLocks.hasLostSession(holder) || this.#stalls.explain(action))
+    )
   }
 
   note(host: string, report: HolderReport): void {
@@ -174,6 +178,7 @@ export class Holders {
     const { testMicros } = this.#context.timeline
     this.#maxLatencyMicros = Math.max(this.#maxLatencyMicros, testMicros - sentMicros)
     this.#stalls.dataArrived(from, dest)
+    this.sessionLocks.dataArrived(dest, segment?.sql)
     this.#grants.dataArrived(sentMicros, testMicros)
     for (const action of this.#processes.get(from)?.actions.values() ?? []) {
       if (!action.begun || segment?.sql?.kind === 'preparation') continue
@@ -182,11 +187,6 @@ export class Holders {
     }
     for (const { traffic } of this.#processes.get(dest)?.actions.values() ?? [])
       traffic.replyArrived(from, sentMicros, testMicros)
-  }
-
-  /** A lock that belongs to a session, such as an advisory lock, outlasts any pause of its holder. It expires only this way. */
-  lostSession(host: string): void {
-    this.#withoutSession.add(host)
   }
 
   /** @param hasExited whether the process has ended by itself */
@@ -203,7 +203,7 @@ export class Holders {
     this.#context.trace.mark(host, `has ${acquisitionWords(holder)}`)
     counts[isLeader ? 'elections' : 'locks'] += 1
     if (token !== undefined) counts.tokens += 1
-    this.#withoutSession.delete(host)
+    this.sessionLocks.acquired(holder)
     if (isLeader && this.#hasStalledLeader(name)) counts.takeovers += 1
     if (!this.#isUnfenced(holder)) this.staleActions.acquired(holder)
     this.#stalls.acquired(host)
@@ -234,7 +234,7 @@ export class Holders {
     const { current = [], last } = this.elections.get(name) ?? {}
     const isPaused = ({ host }: ReportedHolder) =>
       this.#context.nodes.get(host)?.runningSinceMicros === undefined
-    return current.some(isPaused) || (last !== undefined && this.#withoutSession.has(last.host))
+    return current.some(isPaused) || (last !== undefined && this.sessionLocks.hasLostSession(last))
   }
 
   #noteAction(
@@ -268,7 +268,7 @@ export class Holders {
     // The database refuses an action on an ended session by resetting its connection, which is no reply.
     const isStale =
       (open.isStale && lastRequest) ||
-      (this.#withoutSession.has(host) && this.staleActions.isReplaced(holder))
+      (this.sessionLocks.hasLostSession(holder) && this.staleActions.isReplaced(holder))
     if (type !== 'accepted' && isFenced && isStale) this.staleActions.refused(holder)
     if (type !== 'accepted') return
     const action = {

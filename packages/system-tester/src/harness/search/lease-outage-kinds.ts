@@ -2,7 +2,7 @@ import type { Random } from '@quorate/primitives/random'
 import type { Target } from '@quorate/simulator/simulation/faults/fault'
 import { servicesOf } from '../../messages/workload.ts'
 import { holder, nodeFault, targetOf } from '../planned-faults.ts'
-import { crashKindsOf, hostsToCrash, mayRestart } from '../role-faults.ts'
+import { crashKindsOf, deploymentOf, hostsToCrash, mayRestart } from '../role-faults.ts'
 import { type TestSettings, workloadNamed } from '../settings.ts'
 import type { TestFault } from '../test-fault.ts'
 
@@ -12,6 +12,8 @@ export interface OutageKind extends Pick<TestFault, 'action' | 'losesPower'> {
   readonly triggers?: readonly string[]
   /** Whether the next holder is stalled within its lease, around the end of this outage. */
   readonly stallsSuccessor?: true
+  /** Whether the holder's connections are reset as the outage begins. */
+  readonly resetsConnections?: true
 }
 
 const maxSends = 3
@@ -52,6 +54,20 @@ export function outagesBeforeActions(settings: TestSettings): OutageKind[] {
     randomFaults.includes('partition') && isolate(holder),
   ]
   return kinds.flatMap((kind) => (kind ? { ...kind, triggers: ['untested-action'] } : []))
+}
+
+/** A paused holder keeps a lock that belongs to its session, so every second pause also ends the holder's sessions. */
+export function withSessionResets(
+  settings: TestSettings,
+  kinds: readonly OutageKind[],
+): OutageKind[] {
+  const { randomFaults, services } = partsOf(settings)
+  const hasSessions = services.some((host) => deploymentOf(settings, host).hasSessions)
+  return kinds.map((kind, i) =>
+    hasSessions && randomFaults.includes('reset') && kind.action.kind === 'pause' && i % 2 === 1
+      ? { ...kind, resetsConnections: true }
+      : kind,
+  )
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { Random } from '@quorate/primitives/random'
 import { type Micros, microsPerSecond } from '@quorate/protocol-api'
 import { type Leases, maxLeaseMicros } from '../../messages/workload.ts'
-import { between } from '../planned-faults.ts'
+import { between, holder } from '../planned-faults.ts'
 import { type TestSettings, workloadNamed } from '../settings.ts'
 import type { TestFault } from '../test-fault.ts'
 import { type Draft, type Draw, fixedLimitMicros } from './draft.ts'
@@ -11,6 +11,7 @@ import {
   outagesBeforeRelease,
   outagesOfHolder,
   outagesOfOthers,
+  withSessionResets,
 } from './lease-outage-kinds.ts'
 
 // A lock or an election shows its bugs only when a lease ends at a bad moment, and the other faults of a search are
@@ -65,7 +66,7 @@ export function drawStalledActions(draw: Draw): Draft | undefined {
     draw,
     leasesOf(settings).lock?.isUnfenced
       ? outagesBeforeRelease(kind, outagesPerSeedForActions, turn)
-      : Array<OutageKind>(outagesPerSeedForActions).fill(kind),
+      : withSessionResets(settings, Array<OutageKind>(outagesPerSeedForActions).fill(kind)),
   )
 }
 
@@ -134,12 +135,14 @@ function outagesInTurn(
 }
 
 function faultsOf(
-  { stallsSuccessor, ...kind }: OutageKind,
+  { stallsSuccessor, resetsConnections, ...kind }: OutageKind,
   atMicros: Micros,
   forMicros: Micros,
   { lock }: Leases,
 ): TestFault[] {
   const outage = faultOf(kind, atMicros, forMicros)
+  const reset = { action: { kind: 'reset', target: holder }, forMicros: undefined } as const
+  if (resetsConnections) return [outage, { ...outage, ...reset }]
   if (!stallsSuccessor || !lock) return [outage]
   const microsOf = (leases: number) => 1_000 * Math.ceil((leases * lock.leaseMicros) / 1_000)
   const stallMicros = atMicros + forMicros - microsOf(successorLeadLeases)

@@ -14,9 +14,12 @@ function newPool() {
 
 /** Runs some work again and again, each time on a new session. */
 async function repeat(work) {
-  for (; ; await sleep(500)) {
+  for (; ; await sleep(2_000)) {
     const session = new pg.Client({ connectionString: url, keepAlive: true }).on('error', () => {})
-    await session.connect().then(work, () => {}).catch(() => {})
+    await session
+      .connect()
+      .then(work, () => {})
+      .catch(() => {})
     session.end().catch(() => {})
   }
 }
@@ -41,11 +44,12 @@ const variants = {
     start() {
       void repeat(async (session) => {
         const { rows } = await session.query('SELECT pg_try_advisory_lock(1) AS won')
-        if (!rows[0].won) return await sleep(2_000)
+        if (!rows[0].won) return
         const leader = elected()
         if (hasBug) await new Promise(() => setInterval(() => {}, 60_000))
         try {
-          for (; ; await sleep(3_000)) await session.query({ text: 'SELECT', query_timeout: 10_000 })
+          for (; ; await sleep(3_000))
+            await session.query({ text: 'SELECT', query_timeout: 10_000 })
         } finally {
           leader.steppedDown()
         }
@@ -66,7 +70,10 @@ const variants = {
         await sleep(100)
         await holder.act(async () => {
           await session.query('BEGIN')
-          const { rowCount } = await session.query(`${write} WHERE token = $1 OR $2`, [token, hasBug])
+          const { rowCount } = await session.query(`${write} WHERE token = $1 OR $2`, [
+            token,
+            hasBug,
+          ])
           return rowCount === 1
         })
         await session.query('COMMIT')

@@ -9,7 +9,8 @@ export default defineSystem({
   roles: {
     db: {
       service: 'postgres',
-      schema: () => new pg.Pool({ connectionString }).query(`CREATE TABLE payments (id text ${key})`),
+      schema: () =>
+        new pg.Pool({ connectionString }).query(`CREATE TABLE payments (id text ${key})`),
     },
   },
   client() {
