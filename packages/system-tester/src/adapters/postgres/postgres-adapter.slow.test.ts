@@ -121,8 +121,11 @@ describe.runIf(postgresFound)(`PostgreSQL in virtual time${unlessPostgres}`, () 
       await server.query(1, "UPDATE log SET entries = 'committed'")
       await server.query(1, 'BEGIN', "UPDATE log SET entries = 'open'")
     }
-    {
-      using server = await start(2, true)
+    for (const seed of seeds) {
+      using server = await start(seed, true)
+      // In some seeds, the recovery sleeps until the checkpointer has started.
+      await server.advance(200)
+      expect(await server.connect(1)).toEqual([])
       expect(await server.query(1, ...state)).toEqual(['committed', '0'])
     }
     using server = await start()

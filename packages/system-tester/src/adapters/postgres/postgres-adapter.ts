@@ -11,15 +11,10 @@ import { LinkedProcess } from '../lockstep/linked-process.ts'
 import { remoteProgram } from '../lockstep/remote-node.ts'
 import { ignoredLibrary, serverNote } from '../native/installed-program.ts'
 import { preloadLibrary } from '../native/preload-library.ts'
+import type { DataDirectory } from './data-directory.ts'
 import { type InstalledPostgres, installedPostgres } from './installed-server.ts'
 import { PostgresLink } from './postgres-link.ts'
-import {
-  dropDefaultDatabase,
-  runSchemaFunction,
-  runScript,
-  scriptIn,
-  setUpSchema,
-} from './schema.ts'
+import { runSchemaFunction, runScript, scriptsOf, setUpSchema } from './schema.ts'
 import { SchemaNetwork } from './schema-network.ts'
 import { argumentsOf, configProblem } from './server-config.ts'
 import { ServerDirectory } from './server-directory.ts'
@@ -83,26 +78,21 @@ function supported<Value>(value: Value | Unsupported): Value {
 }
 
 function programOfRuns(site: Site, templates: string, settings: AdapterSettings): LockstepProgram {
-  const createdOf = new Map<string, Set<string>>()
+  const directories = new Map<string, DataDirectory>()
   const program = programOf(site, settings, (name, host, workingDirectory) => {
+    const data = directories.get(name) ?? site.directory.dataDirectory(name)
+    directories.set(name, data)
     // The harness empties a host's working directory before each run, and when the host loses its disk.
     const marker = join(workingDirectory, 'has-started')
-    if (!existsSync(marker)) {
-      site.directory.copy(join(templates, host.template), name)
-      createdOf.set(name, new Set())
-      writeFileSync(marker, '')
-    }
-    return { folder: name, created: createdOf.get(name) as Set<string> }
+    if (!existsSync(marker)) data.reset(join(templates, host.template))
+    writeFileSync(marker, '')
+    return data
   })
   // The server syncs each commit before it replies, and recovers all else from the WAL, as it does after a kill.
   return { ...program, ownDiskOf: () => ({ losePower: () => [] }) }
 }
 
-type DataOf = (
-  name: string,
-  host: PostgresHost,
-  workingDirectory: string,
-) => { readonly folder: string; readonly created: Set<string> }
+type DataOf = (name: string, host: PostgresHost, workingDirectory: string) => DataDirectory
 
 let starts = 0
 
@@ -110,8 +100,7 @@ function programOf(site: Site, settings: AdapterSettings, dataOf: DataOf): Locks
   const { system, server, library, directory } = site
   return remoteProgram(({ seed, directory: workingDirectory }, receive, name) => {
     const host = system.postgresHosts.get(name) as PostgresHost
-    const { folder, created } = dataOf(name, host, workingDirectory)
-    const data = join(directory.path, folder)
+    const { path: data, created } = dataOf(name, host, workingDirectory)
     // The ids in the lock file of a killed server are virtual, and may be those of the new one.
     rmSync(join(data, 'postmaster.pid'), { force: true })
     const socketPath = directory.socketPath(`links-${++starts}`)
@@ -145,7 +134,7 @@ async function makeTemplate(
   settings: AdapterSettings,
 ): Promise<CoverageFact[]> {
   const { role, port, template, schemaFiles, schemaHost } = host
-  const files = [dropDefaultDatabase, ...schemaFiles.map(scriptIn)]
+  const files = scriptsOf(schemaFiles)
   const start = { name, reportsFiles: false }
   // A large schema may take long to load.
   const patient = { ...settings, stepTimeoutMs: Infinity }
@@ -154,7 +143,7 @@ async function makeTemplate(
     schemaHost &&
     supported(javaScriptAdapter(new Map([[name, schemaHost]]), { ...settings, linksOf }))
   const endCoverage = scripts?.beginCoverage?.(schemaSeed)
-  const data = { folder: template, created: new Set<string>() }
+  const data = site.directory.dataDirectory(template)
   const server = programOf(site, patient, () => data).start(schemaSeed, start)
   const client = scripts?.program.start(schemaSeed, start)
   const network = new SchemaNetwork(server, port)

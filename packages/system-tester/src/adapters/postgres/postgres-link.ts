@@ -22,7 +22,10 @@ interface PostgresLinkOptions {
   readonly startPostmaster: (receive: (report: StepReport) => void) => AdapterLink
 }
 
-/** Only errors are logged below this level, and the one to expect is that the user or the database exists. */
+/** A copy of `template1` that waits for the first name that a client asks for. Renaming it is quicker than making a copy. */
+export const spareDatabase = 'quorate_spare'
+
+/** Some of our own statements fail, because the user or the database exists. The log should not show that. */
 const ownStartup = '\0\x03\0\0user\0postgres\0database\0template1\0log_min_messages\0fatal\0\0'
 
 /** Stands between the harness and one running PostgreSQL. It answers `init`, and creates the user and the database that a client asks for. */
@@ -85,6 +88,7 @@ export class PostgresLink implements AdapterLink {
     const database = parameters.get('database') || user
     const statements = [
       `CREATE ROLE ${quoted(user)} SUPERUSER LOGIN`,
+      `ALTER DATABASE ${spareDatabase} RENAME TO ${quoted(database)}`,
       `CREATE DATABASE ${quoted(database)} STRATEGY FILE_COPY`,
     ].filter((statement) => !created.has(statement))
     if (statements.length === 0) return

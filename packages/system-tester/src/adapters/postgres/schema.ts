@@ -11,6 +11,7 @@ import { PostgresMessages } from '../../messages/postgres-messages.ts'
 import type { SocketCall, SocketEvent } from '../../messages/sockets.ts'
 import { withoutUserVariables } from '../native/installed-program.ts'
 import type { InstalledPostgres } from './installed-server.ts'
+import { spareDatabase } from './postgres-link.ts'
 import { HostEnded, type SchemaNetwork } from './schema-network.ts'
 import type { ServerDirectory } from './server-directory.ts'
 
@@ -51,21 +52,24 @@ export async function runSchemaFunction(
 }
 
 /** The text of a file of SQL, and the folder from which it includes other files. */
-export interface Script {
+interface Script {
   readonly name: string
   readonly sql: string
   readonly folder: string
 }
 
-/** A client that asks for this database then gets a copy of `template1`, as it does with any other name. */
-export const dropDefaultDatabase: Script = {
-  name: 'its start',
-  sql: 'DROP DATABASE postgres',
-  folder: '/',
+/** The scripts that make a role's template, with its files of SQL in the middle. They all run in `template1`. */
+export function scriptsOf(files: readonly string[]): Script[] {
+  return [
+    // A client that asks for this database then gets a copy of `template1`, as it does with any other name.
+    { name: 'its start', sql: 'DROP DATABASE postgres', folder: '/' },
+    ...files.map(scriptIn),
+    { name: 'its end', sql: `CREATE DATABASE ${spareDatabase} STRATEGY FILE_COPY`, folder: '/' },
+  ]
 }
 
 /** @throws UsageError if the file is no text */
-export function scriptIn(file: string): Script {
+function scriptIn(file: string): Script {
   const name = relative('.', file)
   const sql = withUsageErrors(() => decodeText(readFileSync(file), name))
   return { name, sql, folder: dirname(file) }

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { chownSync, closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -9,6 +8,7 @@ import { removal } from '../../job/node-directory.ts'
 import { ProcessGroups } from '../../job/process-groups.ts'
 import type { NativeCommand } from '../launch/launch.ts'
 import { withoutUserVariables } from '../native/installed-program.ts'
+import { DataDirectory } from './data-directory.ts'
 import type { InstalledPostgres } from './installed-server.ts'
 
 /** PostgreSQL refuses to run as root. */
@@ -78,10 +78,8 @@ export class ServerDirectory {
     throw new UsageError(`PostgreSQL's initdb failed: ${problem.trim().split('\n')[0]}${advice}`)
   }
 
-  /** Replaces a data directory by a copy of another. `cp` makes the copy, so that the server's user owns it. */
-  copy(from: string, name: string): void {
-    rmSync(join(this.path, name), removal)
-    execFileSync('cp', ['-Rp', from, join(this.path, name)], { ...this.#user, stdio: 'pipe' })
+  dataDirectory(name: string): DataDirectory {
+    return new DataDirectory(join(this.path, name), this.#user)
   }
 
   close(): void {

@@ -7,7 +7,7 @@ import type { Session } from './session.ts'
 /** What the files in `preload/postgres` report about the server's processes, by their virtual ids. */
 export interface ProcessReport extends StepReport {
   readonly process?:
-    | { readonly event: 'reads' | 'signalled' | 'blocks'; readonly id: number }
+    | { readonly event: 'reads' | 'sleeps' | 'signalled' | 'blocks'; readonly id: number }
     | {
         readonly event: 'forked'
         readonly id: number
@@ -27,9 +27,10 @@ export class ServerProcess {
   /** Whether it has a pending signal, or has not run yet. */
   isWoken = true
   hasExited = false
-  /** These three say what it waits for: its timer, its client, and the processes that block a lock. */
+  /** These say what it waits for: its timer, its client, the end of a sleep, and the processes that block a lock. */
   wakeMicros: number | undefined
   reads = false
+  sleeps = false
   blockers: number[] = []
   readonly #send: (input: StepInput) => void
   #endStep = () => {}
@@ -67,7 +68,7 @@ export class ServerProcess {
 
   /** Resolves when the process waits again, or has exited. */
   step(input: StepInput): Promise<void> {
-    this.isWoken = this.reads = false
+    this.isWoken = this.reads = this.sleeps = false
     this.blockers = []
     return new Promise((resolve) => {
       this.#endStep = resolve
@@ -77,6 +78,7 @@ export class ServerProcess {
 
   note({ process, endsStep, wakeMicros, failure }: ProcessReport): void {
     if (process?.event === 'reads') this.reads = true
+    if (process?.event === 'sleeps') this.sleeps = true
     if (process?.event === 'blocks') this.blockers.push(process.id)
     if (endsStep) this.wakeMicros = wakeMicros
     this.hasExited ||= failure !== undefined

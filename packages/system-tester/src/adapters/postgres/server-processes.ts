@@ -55,12 +55,12 @@ export class ServerProcesses {
   }
 
   /**
-   * When the next timer of a backend expires. No client waits for the timers of the other processes, so those expire in
-   * whichever step comes next, and an idle server takes no steps.
+   * When the next timer expires that a client may be waiting for. The periodic timers of the other processes expire in
+   * whichever step comes next, so that an idle server takes no steps.
    */
   get wakeMicros(): number | undefined {
-    const times = [...this.#children.values()].flatMap(({ session, wakeMicros }) =>
-      session && wakeMicros !== undefined ? wakeMicros : [],
+    const times = [...this.#children.values()].flatMap(({ session, sleeps, wakeMicros }) =>
+      (session || sleeps) && wakeMicros !== undefined ? wakeMicros : [],
     )
     return times.length > 0 ? Math.min(...times) : undefined
   }

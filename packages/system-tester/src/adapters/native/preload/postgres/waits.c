@@ -25,6 +25,14 @@ static void await_step(int64_t deadline_micros) {
   sigprocmask(SIG_SETMASK, &mask, NULL);
 }
 
+// Unlike a process that waits for an event, a process that sleeps is in the middle of some work.
+static void sleep_until(int64_t deadline_micros) {
+  while (monotonic_micros < deadline_micros) {
+    report_process("sleeps", process_id);
+    await_step(deadline_micros);
+  }
+}
+
 // PostgreSQL repeats a wait that a signal has interrupted, so this is a safe result after any step.
 static int end_of_wait(int64_t deadline_micros) {
   if (deadline_micros <= monotonic_micros) return 0;
@@ -55,13 +63,14 @@ REPLACES int select(int count, fd_set *restrict readable, fd_set *restrict writa
   (void)count, (void)writable, (void)failed;
   if (readable && sockets_have_caller()) return 1;
   int64_t deadline_micros = timeout ? deadline_in(micros_in(timeout)) : NEVER;
-  await_step(deadline_micros);
+  if (readable) await_step(deadline_micros);
+  else sleep_until(deadline_micros);
   return end_of_wait(deadline_micros);
 }
 
 // A backend waits here for a lightweight lock. That is rare, since the holder of such a lock hardly ever waits.
 REPLACES int sem_wait(sem_t *semaphore) {
-  while (sem_trywait(semaphore) != 0) await_step(deadline_in(SEMAPHORE_POLL_MICROS));
+  while (sem_trywait(semaphore) != 0) sleep_until(deadline_in(SEMAPHORE_POLL_MICROS));
   return 0;
 }
 
@@ -75,6 +84,6 @@ void charge_polling(int polls) { (void)polls; }
 
 bool wait_for(const void *address, int64_t deadline_micros) {
   (void)address;
-  while (monotonic_micros < deadline_micros) await_step(deadline_micros);
+  sleep_until(deadline_micros);
   return false;
 }
