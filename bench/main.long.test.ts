@@ -4,6 +4,7 @@ import { basename } from 'node:path'
 import { expect, test } from 'vitest'
 import { installedEtcdVersion } from '../packages/cluster/src/etcd/testing/etcd-server.ts'
 import { installedKubernetesVersion } from '../packages/cluster/src/etcd/testing/kube-apiserver.ts'
+import { postgresFound } from '../packages/jobs/src/testing/postgres-server.ts'
 import { chromiumFound } from '../packages/operating-system/src/testing/chromium.ts'
 import { outsidePath } from '../packages/primitives/src/testing/outside-data.ts'
 import { runBench } from './testing/run-bench.ts'
@@ -17,6 +18,7 @@ const isAvailable = {
   'kube-apiserver': installedKubernetesVersion() !== undefined,
   Linux: process.platform === 'linux',
   'outside data': outsidePath('kv-c10-ok.txt') !== undefined,
+  PostgreSQL: postgresFound,
   python3: isInstalled('python3'),
   'redis-server': isInstalled('redis-server'),
   rustc: isInstalled('rustc'),
@@ -31,6 +33,7 @@ const requirements: Record<string, readonly (keyof typeof isAvailable)[]> = {
   libraries: ['go'],
   linearizability: ['outside data'],
   peers: ['go'],
+  postgres: ['PostgreSQL'],
   replicas: ['Linux', 'go'],
   service: ['Linux', 'etcd 3.6'],
   storage: ['Linux'],

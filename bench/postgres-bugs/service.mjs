@@ -41,7 +41,7 @@ export async function runSql(sql) {
 
 /** Serves each handler at `POST /NAME`. A handler that throws gives the status 500. */
 export function serve(port, handlers) {
-  const server = createServer(async (request, response) => {
+  async function answer(request, response) {
     try {
       const reply = await handlers[request.url.slice(1)](await json(request))
       response.end(JSON.stringify(reply ?? null))
@@ -49,7 +49,8 @@ export function serve(port, handlers) {
       logError(error)
       response.writeHead(500).end(error.message)
     }
-  })
+  }
+  const server = createServer((request, response) => void answer(request, response))
   return new Promise((resolve) => server.listen(port, '127.0.0.1', resolve))
 }
 

@@ -40,7 +40,11 @@ const installedTools: { readonly [name: string]: InstalledTool } = {
     ci: ['bitcoin', 'bitcoin-rules', 'cli', 'histories', 'protocols'],
     long: ['bench'],
   },
-  postgresql: { title: /PostgreSQL/, long: ['cli'] },
+  postgresql: {
+    title: /PostgreSQL/,
+    ci: ['cli', 'system-tester', 'tests'],
+    long: ['cli', 'system-tester', 'tests', 'bench'],
+  },
   'redis-server': {
     title: /redis-server/,
     ci: ['cli', 'system-tester', 'tests'],

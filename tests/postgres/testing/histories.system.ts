@@ -25,6 +25,7 @@ export default defineSystem({
       user: 'app',
       password: 'any',
       database: 'app',
+      // oxlint-disable-next-line vocabulary/no-retired-words -- the name of pg's option
       connectionTimeoutMillis: 4_000,
       query_timeout: 4_000,
     })

@@ -17,7 +17,7 @@ const isWaitingSql = `
 function outcomeOf(error: unknown): Outcome {
   return {
     kind: 'error',
-    sqlstate: error instanceof pg.DatabaseError ? `${error.code}` : `none: ${error}`,
+    sqlstate: error instanceof pg.DatabaseError ? `${error.code}` : `none: ${String(error)}`,
   }
 }
 

@@ -96,5 +96,6 @@ export function startupParametersOf({
 /** A message as it is sent. */
 export function postgresMessage(type: string, body: string): string {
   const length = body.length + 4
-  return type + String.fromCharCode(...[24, 16, 8, 0].map((bits) => (length >> bits) & 0xff)) + body
+  const bytes = [24, 16, 8, 0].map((bits) => String.fromCharCode((length >> bits) & 0xff))
+  return type + bytes.join('') + body
 }

@@ -64,7 +64,7 @@ export function silencesIn(run: TestRun, end: number): Silence[] {
   return silences.slice(0, maxSilences)
 }
 
-/** The messages between hosts, without those that only set up or maintain a connection of HTTP/2 or Redis. */
+/** The messages between hosts, without those that only set up or maintain a connection. */
 function exchangesIn(events: readonly TraceEvent[]): Exchange[] {
   const initiators: (string | undefined)[] = []
   // A step that gets no data, such as that of a timer, is taken for the continuation of its host's previous step.

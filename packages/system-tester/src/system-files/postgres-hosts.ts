@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import type { HostLaunch } from '../adapters/lockstep/adapter.ts'
 import type { HostContext, Role } from '../system/index.ts'
-import type { HostLaunch } from './system-file.ts'
 
 export interface PostgresHost {
   readonly role: string

@@ -11,7 +11,7 @@ import { fileHint } from '@quorate/user-code/loader/file-hint'
 import { isSourceCode } from '@quorate/user-code/loader/file-kinds'
 import { exportsOf } from '@quorate/user-code/loader/user-protocol'
 import type { ScriptLaunch } from '../adapters/launch/launch.ts'
-import type { HostSettings } from '../adapters/lockstep/adapter.ts'
+import type { HostLaunch } from '../adapters/lockstep/adapter.ts'
 import { registerWorkload } from '../harness/settings.ts'
 import type { FaultKind } from '../index.ts'
 import { faultKindsNamed } from '../job/fault-list.ts'
@@ -44,11 +44,6 @@ export interface LoadedSystem {
 export interface RedisHost {
   readonly port: number
   readonly config: NonNullable<Role['config']>
-}
-
-export interface HostLaunch {
-  readonly launch: ScriptLaunch
-  readonly settings: HostSettings
 }
 
 const defaultClients = 3

@@ -23,6 +23,8 @@ const elsewhere = [
   /^test \.\/store\.system\.ts/,
   // lock-tutorial.slow.test.ts runs this.
   /^test \.\/billing\//,
+  // postgres-tutorial.slow.test.ts runs this.
+  /^test \.\/shop\//,
   // bitcoind-page.slow.test.ts runs these in a shell.
   /^bitcoin(d|-cli) -regtest -datadir=node/,
   // chain-tutorial.slow.test.ts runs these in a shell.

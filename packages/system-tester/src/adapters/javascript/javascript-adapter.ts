@@ -4,9 +4,14 @@ import { ProgramBuilds } from '@quorate/user-code/loader/program-builds'
 import { HostCoverage } from '../../function-coverage/host-coverage.ts'
 import { HostTexts } from '../../function-coverage/host-texts.ts'
 import { ProcessGroups } from '../../job/process-groups.ts'
-import type { HostLaunch } from '../../system-files/system-file.ts'
 import type { NativeCommand, ScriptLaunch } from '../launch/launch.ts'
-import type { Adapter, AdapterSettings, HostSettings, Unsupported } from '../lockstep/adapter.ts'
+import type {
+  Adapter,
+  AdapterSettings,
+  HostLaunch,
+  HostSettings,
+  Unsupported,
+} from '../lockstep/adapter.ts'
 import { LinkedProcess } from '../lockstep/linked-process.ts'
 import { remoteProgram } from '../lockstep/remote-node.ts'
 import type { StepReport } from '../lockstep/step-report.ts'

@@ -2,6 +2,7 @@ import type { CoverageFact } from '../../function-coverage/coverage-facts.ts'
 import type { LockstepProgram } from '../../index.ts'
 import type { WorkDelays } from '../../messages/lockstep.ts'
 import type { HostContext } from '../../system/index.ts'
+import type { ScriptLaunch } from '../launch/launch.ts'
 
 /** A program that is ready to start nodes in virtual time. */
 export interface Adapter {
@@ -57,6 +58,12 @@ export interface HostSettings {
   readonly leasesMs: { readonly lock?: number | undefined; readonly election?: number | undefined }
   /** The port on which its script must listen before the host is ready. By default, any port will do. */
   readonly readyPort?: number | undefined
+}
+
+/** How the process of a system's host starts, if Node.js runs it. */
+export interface HostLaunch {
+  readonly launch: ScriptLaunch
+  readonly settings: HostSettings
 }
 
 /** What an adapter needs to start a node. */

@@ -1,5 +1,6 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { addAll } from '@quorate/primitives/long-lists'
 import { UsageError } from '@quorate/primitives/usage-error'
 import type { CoverageFact } from '../../function-coverage/coverage-facts.ts'
 import type { LockstepProgram } from '../../index.ts'
@@ -56,7 +57,7 @@ export async function postgresAdapter(
     for (const [name, host] of templates === undefined ? system.postgresHosts : []) {
       if (existsSync(join(directory.path, host.template))) continue
       await directory.initialize(host.template, server, initdbLibrary)
-      setUpCoverage.push(...(await makeTemplate(site, name, host, settings)))
+      addAll(setUpCoverage, await makeTemplate(site, name, host, settings))
     }
   } catch (error) {
     directory.close()

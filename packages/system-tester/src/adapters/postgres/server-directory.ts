@@ -71,10 +71,9 @@ export class ServerDirectory {
     )
     this.groups.kill(child)
     if (problem === undefined) return
-    const advice =
-      this.#user && /EACCES|Permission denied/.test(problem)
-        ? `. As root, the test runs PostgreSQL as nobody, who must be able to read ${folder} and ${tmpdir()}`
-        : ''
+    const advice = this.#user
+      ? `. As root, the test runs PostgreSQL as nobody, who must be able to read ${folder} and ${tmpdir()}`
+      : ''
     throw new UsageError(`PostgreSQL's initdb failed: ${problem.trim().split('\n')[0]}${advice}`)
   }
 

@@ -1,5 +1,6 @@
 import { on } from 'node:events'
 import { createServer, type Socket } from 'node:net'
+import { minOf } from '@quorate/primitives/long-lists'
 import { Random } from '@quorate/primitives/random'
 import type { StepInput } from '../../index.ts'
 import type { LockWait } from '../../messages/lockstep.ts'
@@ -62,7 +63,7 @@ export class ServerProcesses {
     const times = [...this.#children.values()].flatMap(({ session, sleeps, wakeMicros }) =>
       (session || sleeps) && wakeMicros !== undefined ? wakeMicros : [],
     )
-    return times.length > 0 ? Math.min(...times) : undefined
+    return times.length > 0 ? minOf(times) : undefined
   }
 
   /** Whether a backend waits within a statement. */

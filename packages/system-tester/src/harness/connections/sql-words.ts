@@ -1,4 +1,4 @@
-// Names an SQL statement by its verb and its table. The names only label diagrams and crash points, so an unusual
+// Names an SQL statement by its verb and its table. The names only label diagrams and crash points, so a rare kind of
 // statement may get a poor name, but no wrong verdict.
 
 import { withoutIds } from './sent-words.ts'

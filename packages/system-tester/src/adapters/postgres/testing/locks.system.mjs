@@ -27,7 +27,7 @@ async function repeat(work) {
 const variants = {
   // Only a write on the session that has the lock is refused once the lock is lost.
   'advisory-lock': {
-    lock: { leaseMs: 30_000 },
+    lock: { leaseMs: 30_000, unfenced: process.env.UNFENCED === '1' },
     start() {
       const pool = newPool()
       void repeat(async (session) => {
