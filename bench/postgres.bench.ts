@@ -1,7 +1,7 @@
 /**
  * The processor time that the ready role `postgres` adds to a run. The first run of each seed of the example's shop, with
  * its fix, is recorded, and the database's steps are then repeated without the other hosts. The time is that of the
- * server's processes and of the adapter, with all restarts. The second row has ten times as many requests.
+ * server's processes and of the adapter, with all restarts. The second row has runs that are ten times as long.
  * `--seeds` sets the number of seeds.
  */
 
@@ -82,7 +82,7 @@ if ('unsupported' in adapter) throw new Error(adapter.unsupported)
 try {
   for (const [label, options] of [
     ['the default search', {}],
-    ['ten times the requests', { rate: 50, clients: '10n' }],
+    ['runs of 200 s', { for: '200s' }],
   ] as const) {
     const planOf = await plansOf({ system: file, ...options }, system)
     const runs: Life[][] = []

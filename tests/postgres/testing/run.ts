@@ -5,7 +5,7 @@ import { expect } from 'vitest'
 import { start } from '../../../packages/cli/src/testing/command.ts'
 
 /** A line of a stored `history.jsonl`. */
-export interface HistoryEvent {
+interface HistoryEvent {
   readonly process: number | string
   readonly type: 'invoke' | 'ok' | 'fail' | 'info'
   readonly f: string

@@ -33,6 +33,13 @@ describe.runIf(postgresFound)(`the guide to PostgreSQL${unlessPostgres}`, () => 
     expect(stdout.replace(/[\s│]+/g, ' ')).toMatch(/makes session \d+ wait for session \d+ of shop/)
   })
 
+  test('a pass names what the test does not model', async () => {
+    const { stdout } = await shop({ isFixed: true })(...'--fault kill:db@1s+1s --for 3s'.split(' '))
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(
+      /^✓ held.*races within one SQL statement.*after 30 s \(PostgreSQL's default: two hours\)/,
+    )
+  })
+
   test('the report is the one that the page shows', { tags: 'long' }, async () => {
     const { stdout } = await shop({ isFixed: false })(...shrinkToEnd)
     // The page marks the steps that it leaves out with `...`.

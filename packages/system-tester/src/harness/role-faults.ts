@@ -58,6 +58,11 @@ export function hostsToCrash(settings: TestSettings): string[] {
   return hostsToStrike(settings).filter((host) => mayRestart(settings, host))
 }
 
+/** Whether a system has an SQL database. */
+export function hasSessions(settings: TestSettings): boolean {
+  return settings.nodeIds.some((host) => deploymentOf(settings, host).hasSessions)
+}
+
 export function crashKindsOf({ randomFaults }: TestSettings): ('kill' | 'power-loss')[] {
   return (['kill', 'power-loss'] as const).filter((kind) => randomFaults.includes(kind))
 }

@@ -11,6 +11,7 @@ import {
   shortText,
 } from '@quorate/reports/output/summary'
 import { coverageDoubt, coverageRows } from '../function-coverage/coverage-text.ts'
+import { hasSessions } from '../harness/role-faults.ts'
 import { propertyFinding } from '../history/properties.ts'
 import { kindsIn, type RoleFaults, type StruckKind, struckFaultWords } from './fault-tally.ts'
 import {
@@ -174,6 +175,7 @@ function notTried(finding: Finding, maxItems: number): string[] {
     isStoredPlan &&
       'other requests and faults than the plan’s, so also run the test without --plan',
     kinds.length > 0 && listText(kinds),
+    hasSessions(finding.shown.run.plan.settings) && 'races within one SQL statement',
     ...roles.map((role) => gapOfRole(role, roles)),
     runKinds.length > 0 &&
       `the ${runKinds.length > 1 ? 'kinds' : 'kind'} of run ${names} (see --runs)`,

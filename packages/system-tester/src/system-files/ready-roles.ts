@@ -10,17 +10,12 @@ const firstPorts = { redis: 6379, postgres: 5432 }
 
 /** What a report must say about a system's ready roles. */
 export function readyRoleNotes({ roles }: SystemDefinition): string[] {
-  const notes = Object.entries(roles).flatMap(([name, { service, config, crashes }]) => {
+  return Object.entries(roles).flatMap(([name, { service, config, crashes }]) => {
     if (service === 'etcd') return ["The service etcd is Quorate's own store, not etcd's code."]
-    if (service === 'postgres')
-      return [
-        `The role ${name} ${keepAliveWords(config)}.`,
-        'Races within one statement are not tried.',
-      ]
+    if (service === 'postgres') return [`The role ${name} ${keepAliveWords(config)}.`]
     if (service !== 'redis') return []
     return [`The role ${name} ${crashes === 'never' ? 'never crashes' : persistenceWords(config)}.`]
   })
-  return [...new Set(notes)]
 }
 
 /** The port on which a host of a ready role serves, or undefined for a host of another role. */

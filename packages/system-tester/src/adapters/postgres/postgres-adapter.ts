@@ -15,8 +15,9 @@ import { preloadLibrary } from '../native/preload-library.ts'
 import type { DataDirectory } from './data-directory.ts'
 import { type InstalledPostgres, installedPostgres } from './installed-server.ts'
 import { PostgresLink } from './postgres-link.ts'
-import { runSchemaFunction, runScript, scriptsOf, setUpSchema } from './schema.ts'
+import { runSchemaFunction, setUpSchema } from './schema.ts'
 import { SchemaNetwork } from './schema-network.ts'
+import { runScript, scriptsOf } from './schema-scripts.ts'
 import { argumentsOf, configProblem } from './server-config.ts'
 import { ServerDirectory } from './server-directory.ts'
 
@@ -147,7 +148,7 @@ async function makeTemplate(
   const data = site.directory.dataDirectory(template)
   const server = programOf(site, patient, () => data).start(schemaSeed, start)
   const client = scripts?.program.start(schemaSeed, start)
-  const network = new SchemaNetwork(server, port)
+  const network = new SchemaNetwork(server, port, settings.signal)
   try {
     await setUpSchema(role, network, [
       ...files.map((script) => () => runScript(network, script, { ...site, port })),

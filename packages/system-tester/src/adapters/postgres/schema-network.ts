@@ -29,6 +29,7 @@ export class SchemaNetwork {
   isServerBusy = false
   readonly #server: LockstepNode
   readonly #port: number
+  readonly #signal: AbortSignal
   #client: LockstepNode | undefined
   readonly #steps: { readonly node: LockstepNode | undefined; readonly message?: object }[] = []
   readonly #wakeMicros = new Map<LockstepNode, number>()
@@ -36,7 +37,8 @@ export class SchemaNetwork {
   #firstSocket = 0
   #lastSocket = 0
 
-  constructor(server: LockstepNode, port: number) {
+  constructor(server: LockstepNode, port: number, signal: AbortSignal) {
+    this.#signal = signal
     this.#server = server
     this.#port = port
     this.#steps.push({ node: server })
@@ -73,6 +75,7 @@ export class SchemaNetwork {
         wallMicros: wallStartMicros + this.nowMicros,
         line: message && JSON.stringify(message),
       })
+      this.#signal.throwIfAborted()
       this.#wakeMicros.set(node, output.wakeMicros ?? Infinity)
       for (const line of output.stdout.split('\n')) this.#route(node, line)
       const side = node === this.#server ? 'server' : 'client'

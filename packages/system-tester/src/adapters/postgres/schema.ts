@@ -1,32 +1,10 @@
-import { EventEmitter, once } from 'node:events'
-import { readFileSync } from 'node:fs'
-import { createServer, type Socket } from 'node:net'
-import { dirname, join, relative } from 'node:path'
-import { text } from 'node:stream/consumers'
-import { decodeText } from '@quorate/operating-system/decode-text'
-import { UsageError, withUsageErrors } from '@quorate/primitives/usage-error'
+import { UsageError } from '@quorate/primitives/usage-error'
 import { microsPerSecond } from '@quorate/protocol-api'
 import type { LockstepNode } from '../../index.ts'
-import { PostgresMessages } from '../../messages/postgres-messages.ts'
-import type { SocketCall, SocketEvent } from '../../messages/sockets.ts'
-import { withoutUserVariables } from '../native/installed-program.ts'
-import type { InstalledPostgres } from './installed-server.ts'
-import { spareDatabase } from './postgres-link.ts'
 import { HostEnded, type SchemaNetwork } from './schema-network.ts'
-import type { ServerDirectory } from './server-directory.ts'
 
 /** A function that only waits for this long will never return. */
 const maxFunctionMicros = 600 * microsPerSecond
-const psqlArguments = [
-  '--no-psqlrc',
-  '--quiet',
-  '--set=ON_ERROR_STOP=1',
-  '--host=/proc/self/fd/3',
-  '--port=5432',
-  '--username=postgres',
-  '--dbname=template1',
-  '--file=-',
-]
 
 /**
  * Runs a role's function `schema` in a host of its own, as the harness would run a `start`.
@@ -49,123 +27,6 @@ export async function runSchemaFunction(
   if (reply === undefined) return network.hasClientExited ? undefined : 'never returned'
   const { body } = JSON.parse(reply) as { body: { type: string; text?: string } }
   return body.type === 'error' ? `threw ${body.text}` : undefined
-}
-
-/** The text of a file of SQL, and the folder from which it includes other files. */
-interface Script {
-  readonly name: string
-  readonly sql: string
-  readonly folder: string
-}
-
-/** The scripts that make a role's template, with its files of SQL in the middle. They all run in `template1`. */
-export function scriptsOf(files: readonly string[]): Script[] {
-  return [
-    // A client that asks for this database then gets a copy of `template1`, as it does with any other name.
-    { name: 'its start', sql: 'DROP DATABASE postgres', folder: '/' },
-    ...files.map(scriptIn),
-    { name: 'its end', sql: `CREATE DATABASE ${spareDatabase} STRATEGY FILE_COPY`, folder: '/' },
-  ]
-}
-
-/** @throws UsageError if the file is no text */
-function scriptIn(file: string): Script {
-  const name = relative('.', file)
-  const sql = withUsageErrors(() => decodeText(readFileSync(file), name))
-  return { name, sql, folder: dirname(file) }
-}
-
-/**
- * Runs a script with `psql`, which knows the commands and the data that `pg_dump` writes between the statements. It
- * connects to a socket of ours, so that the server keeps its virtual clock and its seeded random numbers.
- * @returns what went wrong, in words that follow `the schema of db`
- */
-export async function runScript(
-  network: SchemaNetwork,
-  { name, sql, folder }: Script,
-  { port, server, directory }: SchemaSite,
-): Promise<string | undefined> {
-  const changes = new EventEmitter()
-  const sockets: Socket[] = []
-  const call = (one: SocketCall) => {
-    network.call(one)
-    changes.emit('change')
-  }
-  const listener = createServer((connection) => {
-    const socket = sockets.push(connection)
-    call({ type: 'connect', socket, host: '', port, localPort: socket })
-    connection.on(
-      'data',
-      wholeRequests((bytes) => call({ type: 'write', socket, data: btoa(bytes) })),
-    )
-    connection.on('close', () => call({ type: 'close', socket })).on('error', () => {})
-  }).listen(directory.socketPath('.s.PGSQL.5432'))
-  network.connect(socketsAsNode(sockets))
-  const psql = directory.groups.spawn(join(server.folder, 'psql'), psqlArguments, folder, {
-    env: { ...process.env, ...withoutUserVariables(), PGCLIENTENCODING: 'UTF8' },
-    stdio: ['pipe', 'ignore', 'pipe', directory.descriptor],
-  })
-  psql.stdin?.on('error', () => {}).end(sql)
-  const ended = Promise.all([once(psql, 'close'), text(psql.stderr!)])
-  let hasEnded = false
-  const onEnd = () => {
-    hasEnded = true
-    changes.emit('change')
-  }
-  ended.then(onEnd, onEnd)
-  try {
-    while (!hasEnded || sockets.some(({ closed }) => !closed)) {
-      const change = once(changes, 'change')
-      await network.settle()
-      // A statement such as `pg_sleep` waits for a timer. While psql is at work, the clock must not move.
-      if (!(network.isServerBusy && network.skipToNextTimer())) await change
-    }
-    await network.settle()
-  } finally {
-    directory.groups.kill(psql)
-    listener.close()
-  }
-  const [[code], stderr] = await ended
-  if (code === 0) return undefined
-  const [, line, message] = /^psql:.*?(:\d+): (?:ERROR|FATAL|error): +(.*)/m.exec(stderr) ?? []
-  return `failed at ${name}${line ?? ''}: ${message ?? stderr.trim().split('\n')[0]}`
-}
-
-/** Joins the pieces of each request, since their sizes depend on the machine. The data of `COPY` is one request. */
-function wholeRequests(receive: (bytes: string) => void): (data: Buffer) => void {
-  const messages = new PostgresMessages('client')
-  let [pending, position] = ['', 0]
-  return (data) => {
-    const bytes = data.toString('latin1')
-    pending += bytes
-    for (const { end } of messages.read(bytes).filter(({ type }) => type !== 'd')) {
-      receive(pending.slice(0, end - position))
-      ;[pending, position] = [pending.slice(end - position), end]
-    }
-  }
-}
-
-interface SchemaSite {
-  readonly port: number
-  readonly server: InstalledPostgres
-  readonly directory: ServerDirectory
-}
-
-/** Real sockets as the client of a schema's network. They are numbered from 1, and read all that arrives. */
-function socketsAsNode(sockets: readonly Socket[]): LockstepNode {
-  return {
-    step({ line }) {
-      const event = JSON.parse(line ?? '{}') as SocketEvent
-      const connection = sockets[event.socket - 1]
-      if (event.type === 'end' || event.type === 'error') connection?.end()
-      if (event.type !== 'data') return { stdout: '', stderr: '', wakeMicros: undefined }
-      const data = Buffer.from(event.writes.join(''), 'base64')
-      connection?.write(data)
-      const window: SocketCall = { type: 'window', socket: event.socket, bytes: data.length }
-      return { stdout: JSON.stringify(window), stderr: '', wakeMicros: undefined }
-    },
-    kill() {},
-  }
 }
 
 /**

@@ -2,7 +2,7 @@ import type { Random } from '@quorate/primitives/random'
 import type { Target } from '@quorate/simulator/simulation/faults/fault'
 import { servicesOf } from '../../messages/workload.ts'
 import { holder, nodeFault, targetOf } from '../planned-faults.ts'
-import { crashKindsOf, deploymentOf, hostsToCrash, mayRestart } from '../role-faults.ts'
+import { crashKindsOf, hasSessions, hostsToCrash, mayRestart } from '../role-faults.ts'
 import { type TestSettings, workloadNamed } from '../settings.ts'
 import type { TestFault } from '../test-fault.ts'
 
@@ -61,10 +61,9 @@ export function withSessionResets(
   settings: TestSettings,
   kinds: readonly OutageKind[],
 ): OutageKind[] {
-  const { randomFaults, services } = partsOf(settings)
-  const hasSessions = services.some((host) => deploymentOf(settings, host).hasSessions)
+  const mayReset = hasSessions(settings) && settings.randomFaults.includes('reset')
   return kinds.map((kind, i) =>
-    hasSessions && randomFaults.includes('reset') && kind.action.kind === 'pause' && i % 2 === 1
+    mayReset && kind.action.kind === 'pause' && i % 2 === 1
       ? { ...kind, resetsConnections: true }
       : kind,
   )
