@@ -33,10 +33,11 @@ describe.runIf(postgresFound)(`the guide to PostgreSQL${unlessPostgres}`, () => 
     expect(stdout.replace(/[\s│]+/g, ' ')).toMatch(/makes session \d+ wait for session \d+ of shop/)
   })
 
-  test('a pass names what the test does not model', async () => {
-    const { stdout } = await shop({ isFixed: true })(...'--fault kill:db@1s+1s --for 3s'.split(' '))
+  test('the fixed shop may lose the reply to a commit, and a pass names the limits', async () => {
+    const fault = 'reset:it@1s,before-db-confirms-update-seats'
+    const { stdout } = await shop({ isFixed: true })(...['--fault', fault, '--for', '3s'])
     expect(stdout.replace(/\s+/g, ' ')).toMatch(
-      /^✓ held.*races within one SQL statement.*after 30 s \(PostgreSQL's default: two hours\)/,
+      /^✓ held.*db: resets.*races within one SQL statement.*after 30 s \(PostgreSQL's default: two hours\)/,
     )
   })
 

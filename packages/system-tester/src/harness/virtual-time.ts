@@ -183,8 +183,6 @@ class VirtualProcess implements NodeProcess {
     for (const words of output.uncontrolled ?? []) run.uncontrolled.add(`${name} ${words}`)
     if (output.loaded && this.#node.starts > 1) run.restored.loaded(name, output.loaded)
     if (output.hasSaved) run.restored.saved(name)
-    for (const wait of output.lockWaits ?? [])
-      if (run.connections) run.trace.mark(name, run.connections.lockWaitWords(name, wait))
     if (output.wakesFor) run.delays.used.add(delayName(output.wakesFor, name))
     if (output.fileCalls)
       this.#fileCalls = [...this.#fileCalls, ...output.fileCalls].slice(-maxFileCalls)

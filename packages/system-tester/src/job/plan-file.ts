@@ -82,9 +82,9 @@ export function checkGivenFaults(settings: TestSettings): void {
   for (const spec of faults.filter((one) => waitsForPoint(parse(one)))) {
     if (!system)
       throw new RangeError(`fault '${spec}': only a system has crash points. Use send or write`)
-    if (/before-[^,]*$/.test(spec) && parse(spec).action.kind !== 'crash')
+    if (/before-[^,]*$/.test(spec) && !['crash', 'reset'].includes(parse(spec).action.kind))
       throw new RangeError(
-        `fault '${spec}': only kill and power-loss can strike before a crash point. Write after- in place of before-`,
+        `fault '${spec}': only kill, power-loss and reset can strike before a crash point. Write after- in place of before-`,
       )
   }
   checkFirstStartFaults(settings, faults)

@@ -123,14 +123,6 @@ export interface StepOutput {
   readonly loaded?: LoadedData | undefined
   /** For Redis: whether it has written a snapshot in this step. */
   readonly hasSaved?: boolean | undefined
-  /** @internal For PostgreSQL: the sessions that have begun to wait for a lock in this step. */
-  readonly lockWaits?: readonly LockWait[] | undefined
-}
-
-/** @internal Each session is named by its socket. */
-export interface LockWait {
-  readonly socket: number
-  readonly blockers: readonly number[]
 }
 
 /** A role's `start` that is still pending after this long counts as running, as a worker's main loop does. */

@@ -26,6 +26,16 @@ export type SocketCall =
   /** Whether data has arrived that the program has not read. It decides how a kill ends the connection. */
   | { readonly type: 'unread'; readonly socket: number; readonly hasData: boolean }
   | ({ readonly type: 'keep-alive'; readonly socket: number } & KeepAlive)
+  | LockState
+
+/** A database says this whenever it changes. A session is named by its socket. */
+export interface LockState {
+  readonly type: 'locks'
+  readonly socket: number
+  readonly hasAdvisoryLock: boolean
+  /** The sessions for whose locks it waits. */
+  readonly blockers: readonly number[]
+}
 
 /** The options of TCP that decide when a silent peer counts as dead. */
 export interface KeepAlive {

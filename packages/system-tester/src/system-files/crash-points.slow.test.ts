@@ -64,7 +64,7 @@ test('a second run need not show that a system which starts slowly serves reques
 
 test('only a crash can strike before a point', async () => {
   await expect(run(reportingSteps(), { fault: ['pause:it@before-new+1s'] })).rejects.toThrow(
-    'only kill and power-loss can strike before a crash point',
+    'only kill, power-loss and reset can strike before a crash point',
   )
 })
 

@@ -16,7 +16,7 @@ export interface PostgresHost {
 }
 
 /** Tools for migrations keep the file that undoes a migration beside the file that applies it. */
-const undoingFile = /(^|[/.])down\.sql$/i
+const undoingFile = /(^|[/.])(down|undo)(\.[^/]*)?\.sql$|(^|\/)U\d[^/]*__/
 
 /**
  * @param folder the folder of the system's file

@@ -201,12 +201,10 @@ class RemoteNode implements LockstepNode {
     waitingSyncs,
     fileCalls,
     loaded,
-    lockWaits,
   }: StepReport): StepOutput {
     let output: StepOutput = { stdout: this.#stdout, stderr: this.#stderr, wakeMicros }
     if (fileCalls) output = { ...output, fileCalls }
     if (loaded) output = { ...output, loaded }
-    if (lockWaits) output = { ...output, lockWaits }
     if (this.#hasSaved) output = { ...output, hasSaved: true }
     if (hasPendingWork) output = { ...output, wakesFor, hasPendingWork, waitingSyncs }
     if (this.#operations.length > 0)

@@ -32,7 +32,7 @@ const sourceFolders = {
   Rust: ['.', 'threads', 'rust'],
   Redis: ['.', 'threads', 'sockets', 'redis'],
   PostgreSQL: ['.', 'sockets', 'shared-memory', 'postgres'],
-  initdb: ['shared-memory'],
+  initdb: ['shared-memory', 'initdb'],
 }
 
 /** The path of the library that gives a native program virtual time. It is compiled on first use. */

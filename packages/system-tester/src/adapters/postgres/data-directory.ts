@@ -18,8 +18,8 @@ const copiedSeconds = 1
 /** The data directory of one host. A run changes few of its thousand files, so only those are copied again. */
 export class DataDirectory {
   readonly path: string
-  /** The statements that have created users and databases since the directory was last reset. */
-  readonly created = new Set<string>()
+  /** The pairs of user and database with which a client has connected since the directory was last reset. */
+  readonly admitted = new Set<string>()
   readonly #owner: NativeCommand['user']
   /** By path: the inode of each copied file, since the server also renames files. */
   readonly #inodes = new Map<string, number>()
@@ -31,7 +31,7 @@ export class DataDirectory {
 
   /** Makes it equal to a template. It must be the same template each time. */
   reset(template: string): void {
-    this.created.clear()
+    this.admitted.clear()
     this.#resetFolder(template, this.path)
   }
 

@@ -11,7 +11,13 @@ const schema = `
   CREATE EXTENSION dblink;
   CREATE TABLE log (entries text);
   INSERT INTO log VALUES ('');
-  CREATE UNLOGGED TABLE cache AS SELECT 1 AS value;`
+  CREATE UNLOGGED TABLE cache AS SELECT 1 AS value;
+  CREATE FUNCTION take_lock() RETURNS void AS 'SELECT pg_advisory_lock(1)' LANGUAGE sql;
+  CREATE ROLE reader LOGIN;
+  DO $$ BEGIN
+    EXECUTE format('ALTER DATABASE %I SET work_mem = 1234', current_database());
+    EXECUTE format('GRANT CREATE ON DATABASE %I TO reader', current_database());
+  END $$;`
 const seeds = [1, 2, 3, 4, 5, 6]
 
 describe.runIf(postgresFound)(`PostgreSQL in virtual time${unlessPostgres}`, () => {
@@ -59,7 +65,7 @@ describe.runIf(postgresFound)(`PostgreSQL in virtual time${unlessPostgres}`, () 
       using server = await start(seed)
       await server.query(1, 'BEGIN', 'LOCK log')
       await server.query(2, "UPDATE log SET entries = 'waiter'")
-      expect(server.output.lockWaits).toEqual([{ socket: -2, blockers: [-1] }])
+      expect(server.calls.at(-1)).toMatchObject({ socket: -2, blockers: [-1] })
       seen.add((await server.query(1, 'COMMIT', 'SELECT entries FROM log')).join())
     }
     expect([...seen].sort()).toEqual(['', 'waiter'])
@@ -154,6 +160,70 @@ describe.runIf(postgresFound)(`PostgreSQL in virtual time${unlessPostgres}`, () 
     expect(await server.query(3, sql)).toEqual(['postgres in postgres'])
   })
 
+  test('each database has the settings and the privileges that the schema gave', async () => {
+    using server = await start()
+    for (const [session, name] of ['shop', "o'dd\\"].entries()) {
+      await server.connect(session + 1, `user\0reader\0database\0${name}`)
+      const queries = ['SHOW work_mem', 'CREATE SCHEMA own', 'CREATE TEMP TABLE own ()']
+      expect(await server.query(session + 1, ...queries)).toEqual(['1234kB'])
+    }
+  })
+
+  test('a database that could not be created is created at the next attempt', async () => {
+    using server = await start()
+    await server.connect(1)
+    await server.connect(2, 'user\0app\0database\0template1')
+    await server.connect(3, 'user\0app\0database\0other')
+    await server.advance(6_000)
+    expect(server.take(3)).toEqual(['error 3D000'])
+    await server.deliver({ type: 'end', socket: -2 })
+    expect(await server.connect(4, 'user\0app\0database\0other')).toEqual([])
+  })
+
+  test('another session may run between the statements of one text', async () => {
+    using server = await start()
+    await server.connect(2)
+    const replies: string[][] = []
+    for (let round = 0; round < 8; round += 1) {
+      const early = await server.query(1, 'SELECT entries FROM log; SELECT entries FROM log')
+      await server.query(2, `UPDATE log SET entries = '${round}'`)
+      await server.advance(20)
+      replies.push([...early, ...server.take(1)])
+    }
+    expect(new Set(replies.map(([first, second]) => first === second)).size).toBe(2)
+  })
+
+  test('tells whether a session has an advisory lock, however it was taken', async () => {
+    using server = await start()
+    await server.query(1, 'SELECT take_lock()')
+    expect(server.calls.at(-1)).toMatchObject({ socket: -1, hasAdvisoryLock: true })
+    await server.query(2, 'BEGIN', 'LOCK log')
+    expect(server.calls.at(-1)).toMatchObject({ socket: -2, hasAdvisoryLock: false })
+    await server.query(1, 'SELECT pg_advisory_unlock(1)')
+    expect(server.calls.at(-1)).toMatchObject({ socket: -1, hasAdvisoryLock: false })
+  })
+
+  test('many readings of the clock do not delay a timeout', async () => {
+    using server = await start()
+    await server.query(1, 'SELECT max(clock_timestamp()) FROM generate_series(1, 300000)')
+    await server.query(2, 'SET statement_timeout = 100', 'SELECT pg_sleep(1)')
+    await server.advance(120)
+    expect(server.take(2)).toEqual(['error 57014'])
+  })
+
+  test('the times of sessions that wake together rise, also in UUIDs of version 7', async () => {
+    using server = await start()
+    const [version] = await server.query(1, 'SHOW server_version_num')
+    const uuid = Number(version) >= 180_000 ? 'uuidv7()' : 'clock_timestamp()'
+    await server.query(1, 'BEGIN', 'LOCK log')
+    for (const session of [2, 3, 4]) await server.query(session, `SELECT ${uuid} FROM log`)
+    server.answered.length = 0
+    await server.query(1, 'COMMIT')
+    const values = server.answered.flatMap((session) => server.take(session))
+    expect(values).toHaveLength(3)
+    expect(values).toEqual(values.toSorted())
+  })
+
   test('a session that waits for a lock ends once it notices that its client has gone', async () => {
     using server = await start()
     await server.query(1, 'SELECT pg_advisory_lock(1)')
@@ -186,7 +256,7 @@ describe.runIf(postgresFound)(`PostgreSQL in virtual time${unlessPostgres}`, () 
   ])('refuses %s', async (sql, words) => {
     const folder = temporaryFolder()
     using server = await start()
-    await server.query(1, sql.replace('FOLDER', folder))
+    await server.query(1, ...sql.replace('FOLDER', folder).split('; '))
     expect(server.output.escape).toContain(words)
     expect(existsSync(join(folder, 'copy'))).toBe(false)
   })

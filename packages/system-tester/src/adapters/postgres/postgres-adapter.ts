@@ -102,7 +102,7 @@ function programOf(site: Site, settings: AdapterSettings, dataOf: DataOf): Locks
   const { system, server, library, directory } = site
   return remoteProgram(({ seed, directory: workingDirectory }, receive, name) => {
     const host = system.postgresHosts.get(name) as PostgresHost
-    const { path: data, created } = dataOf(name, host, workingDirectory)
+    const { path: data, admitted } = dataOf(name, host, workingDirectory)
     // The ids in the lock file of a killed server are virtual, and may be those of the new one.
     rmSync(join(data, 'postmaster.pid'), { force: true })
     const socketPath = directory.socketPath(`links-${++starts}`)
@@ -116,7 +116,7 @@ function programOf(site: Site, settings: AdapterSettings, dataOf: DataOf): Locks
       port: host.port,
       seed,
       socketPath,
-      created,
+      admitted,
       receive,
       startPostmaster: (fromPostmaster) =>
         new LinkedProcess(directory.groups, { ...command, env }, data).start(

@@ -6,6 +6,7 @@ import type { StepReport } from '../lockstep/step-report.ts'
 import { ignoredLibrary } from '../native/installed-program.ts'
 import { serviceInputOf } from '../native/service-input.ts'
 import { encodeEvent } from '../native/socket-events.ts'
+import { creationOf } from './databases.ts'
 import { ServerProcesses } from './server-processes.ts'
 import type { Session } from './session.ts'
 
@@ -16,14 +17,11 @@ interface PostgresLinkOptions {
   readonly port: number
   readonly seed: number
   readonly socketPath: string
-  /** The statements that have created users and databases in the host's data directory. They outlive a crash. */
-  readonly created: Set<string>
+  /** The pairs of user and database with which a client has connected to the host's data directory, also before a crash. */
+  readonly admitted: Set<string>
   readonly receive: (report: StepReport) => void
   readonly startPostmaster: (receive: (report: StepReport) => void) => AdapterLink
 }
-
-/** A copy of `template1` that waits for the first name that a client asks for. Renaming it is quicker than making a copy. */
-export const spareDatabase = 'quorate_spare'
 
 /** Some of our own statements fail, because the user or the database exists. The log should not show that. */
 const ownStartup = '\0\x03\0\0user\0postgres\0database\0template1\0log_min_messages\0fatal\0\0'
@@ -34,12 +32,14 @@ export class PostgresLink implements AdapterLink {
     'look for a statement that never ends, or give --call-limit if it is only slow. The clock stands still while a statement computes, so statement_timeout does not end it'
   readonly #options: PostgresLinkOptions
   readonly #server: ServerProcesses
-  /** By each session of our own: the client's session that waits for it, and the statements that it runs. */
-  readonly #waiting = new Map<Session, { client: Session; statements: readonly string[] }>()
+  /** By each session of our own: the client's session that waits for it. */
+  readonly #waiting = new Map<Session, Session>()
+  /** By each client's session that is starting: its user and its database. */
+  readonly #starting = new Map<Session, string>()
   /** The harness gives negative numbers to the sockets that a host accepts, and ignores the calls on all others. */
   #ownSockets = 0
-  /** The lock waits that have been reported, as JSON. */
-  #lockWaits = new Set<string>()
+  /** The lines that have told the harness the current state of each session's locks. */
+  #lockLines = new Set<string>()
   /** Undefined once the server has started. */
   #startLog: string | undefined = ''
 
@@ -49,7 +49,7 @@ export class PostgresLink implements AdapterLink {
       ...options,
       encode: (event) => encodeEvent(event, options.name, options.hosts),
       receive: (report) => options.receive(this.#translated(report)),
-      sessionEnded: (session) => this.#release(session),
+      sessionEnded: (session) => this.#sessionEnded(session),
     })
   }
 
@@ -79,42 +79,43 @@ export class PostgresLink implements AdapterLink {
     if (session && parameters) this.#admit(session, parameters)
   }
 
-  /** A new database is a copy of `template1`, which has the role's schema. */
   #admit(client: Session, parameters: ReadonlyMap<string, string>): void {
-    const { created, port, receive } = this.#options
+    const { admitted, port, receive } = this.#options
     if (!/^(false|off|no|0)$/i.test(parameters.get('replication') ?? 'off'))
       return receive({ escape: 'got a connection for replication, which is not supported' })
     const user = parameters.get('user') ?? ''
     const database = parameters.get('database') || user
-    const statements = [
-      `CREATE ROLE ${quoted(user)} SUPERUSER LOGIN`,
-      `ALTER DATABASE ${spareDatabase} RENAME TO ${quoted(database)}`,
-      `CREATE DATABASE ${quoted(database)} STRATEGY FILE_COPY`,
-    ].filter((statement) => !created.has(statement))
-    if (statements.length === 0) return
+    const pair = JSON.stringify([user, database])
+    if (admitted.has(pair)) return
     const socket = ++this.#ownSockets
     const own = this.#server.accept({ type: 'accept', socket, port, host: localhost, peerPort: 1 })
-    const queries = statements.map((statement) => postgresMessage('Q', `${statement}\0`))
+    const queries = creationOf(user, database).map((sql) => postgresMessage('Q', `${sql}\0`))
     own.write([postgresMessage('', ownStartup), ...queries, postgresMessage('X', '')].join(''))
     client.isHeld = true
-    this.#waiting.set(own, { client, statements })
+    this.#waiting.set(own, client)
+    this.#starting.set(client, pair)
   }
 
-  #release(own: Session): void {
-    const waiting = this.#waiting.get(own)
-    if (!waiting) return
-    this.#waiting.delete(own)
-    waiting.client.isHeld = false
-    // The server has not read the statements if it has refused the connection.
-    if (!own.hasUnreadData) for (const one of waiting.statements) this.#options.created.add(one)
+  #sessionEnded(session: Session): void {
+    const client = this.#waiting.get(session)
+    if (client) client.isHeld = false
+    this.#waiting.delete(session)
+    this.#starting.delete(session)
   }
 
   #endStep(): void {
-    const { wakeMicros, isBusy, lockWaits: all } = this.#server
-    const lockWaits = all.filter((wait) => !this.#lockWaits.has(JSON.stringify(wait)))
-    this.#lockWaits = new Set(all.map((wait) => JSON.stringify(wait)))
+    const { wakeMicros, isBusy, lockStates } = this.#server
+    // The server would have ended the session at once if its user or its database were missing.
+    for (const [client, pair] of this.#starting) {
+      if (client.isHeld) continue
+      this.#options.admitted.add(pair)
+      this.#starting.delete(client)
+    }
+    const lines = lockStates.map((state) => `${JSON.stringify(state)}\n`)
+    const stdout = lines.filter((line) => !this.#lockLines.has(line)).join('')
+    this.#lockLines = new Set(lines)
     this.#startLog = undefined
-    this.#options.receive({ endsStep: true, wakeMicros, hasPendingWork: isBusy, lockWaits })
+    this.#options.receive({ endsStep: true, stdout, wakeMicros, hasPendingWork: isBusy })
   }
 
   /** No fault and no client can have caused the failure of a start, so it is no violation. */
@@ -126,8 +127,4 @@ export class PostgresLink implements AdapterLink {
     const [, reason] = /(?:FATAL|PANIC): +(.*)/.exec(this.#startLog) ?? []
     return { escape: `could not start: ${reason ?? (this.#startLog.trim() || report.failure)}` }
   }
-}
-
-function quoted(identifier: string): string {
-  return `"${identifier.replaceAll('"', '""')}"`
 }

@@ -101,7 +101,7 @@ describe.runIf(postgresFound)(`the service postgres${unlessPostgres}`, () => {
     const dump = `COPY items (id, name) FROM stdin;\r\n${rows.join('\r\n')}\r\n\\.\r\nSELECT pg_sleep(2);`
     const files = {
       'system.mjs': systemRunning(
-        `return (await (await connect()).query('SELECT * FROM items ORDER BY id DESC')).rows.slice(0, 1)`,
+        `return (await (await connect()).query('SELECT items.*, system_identifier FROM items, pg_control_system() ORDER BY id DESC')).rows.slice(0, 1)`,
         "schema: ['./migrations', './dump.sql']",
       ),
       'migrations/9_items/up.sql': '\ufeffCREATE TABLE items (id int, name text);',
@@ -109,6 +109,9 @@ describe.runIf(postgresFound)(`the service postgres${unlessPostgres}`, () => {
       'migrations/10_more.up.sql': `CREATE INDEX CONCURRENTLY ON items (id);
         ALTER TABLE items ADD uuid uuid DEFAULT gen_random_uuid(), ADD at text DEFAULT clock_timestamp();`,
       'migrations/10_more.down.sql': 'DROP TABLE items;',
+      'migrations/11.undo.more.sql': 'DROP TABLE items;',
+      'migrations/12_both.sql': '-- migrate:up\nSELECT 1;\n-- migrate:down\nDROP TABLE items;',
+      'migrations/U12__more.sql': 'DROP TABLE items;',
       'dump.sql': Buffer.from(`\ufeff${dump}`, 'utf16le'),
     }
     const { value, traceHash } = await resultOf(files)

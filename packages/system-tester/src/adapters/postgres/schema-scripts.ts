@@ -9,11 +9,13 @@ import type { LockstepNode } from '../../index.ts'
 import { PostgresMessages } from '../../messages/postgres-messages.ts'
 import type { SocketCall, SocketEvent } from '../../messages/sockets.ts'
 import { withoutUserVariables } from '../native/installed-program.ts'
+import { afterSchema, beforeSchema } from './databases.ts'
 import type { InstalledPostgres } from './installed-server.ts'
-import { spareDatabase } from './postgres-link.ts'
 import type { SchemaNetwork } from './schema-network.ts'
 import type { ServerDirectory } from './server-directory.ts'
 
+/** In the files of dbmate, goose, sql-migrate and node-pg-migrate, the statements after this line undo the migration. */
+const downSection = /^[ \t]*--[ \t]*(?:migrate:down|\+(?:goose|migrate) down|down migration)\b/im
 const psqlArguments = [
   '--no-psqlrc',
   '--quiet',
@@ -35,10 +37,9 @@ interface Script {
 /** The scripts that make a role's template, with its files of SQL in the middle. They all run in `template1`. */
 export function scriptsOf(files: readonly string[]): Script[] {
   return [
-    // A client that asks for this database then gets a copy of `template1`, as it does with any other name.
-    { name: 'its start', sql: 'DROP DATABASE postgres', folder: '/' },
+    { name: 'its start', sql: beforeSchema, folder: '/' },
     ...files.map(scriptIn),
-    { name: 'its end', sql: `CREATE DATABASE ${spareDatabase} STRATEGY FILE_COPY`, folder: '/' },
+    { name: 'its end', sql: afterSchema, folder: '/' },
   ]
 }
 
@@ -46,7 +47,7 @@ export function scriptsOf(files: readonly string[]): Script[] {
 function scriptIn(file: string): Script {
   const name = relative('.', file)
   const sql = withUsageErrors(() => decodeText(readFileSync(file), name))
-  return { name, sql, folder: dirname(file) }
+  return { name, sql: sql.split(downSection, 1)[0] ?? '', folder: dirname(file) }
 }
 
 /**

@@ -7,7 +7,10 @@ import type { Session } from './session.ts'
 /** What the files in `preload/postgres` report about the server's processes, by their virtual ids. */
 export interface ProcessReport extends StepReport {
   readonly process?:
-    | { readonly event: 'reads' | 'sleeps' | 'signalled' | 'blocks'; readonly id: number }
+    | {
+        readonly event: 'reads' | 'reads with lock' | 'sleeps' | 'signalled' | 'blocks'
+        readonly id: number
+      }
     | {
         readonly event: 'forked'
         readonly id: number
@@ -27,6 +30,8 @@ export class ServerProcess {
   /** Whether it has a pending signal, or has not run yet. */
   isWoken = true
   hasExited = false
+  /** As of its latest wait for input. */
+  hasAdvisoryLock = false
   /** These say what it waits for: its timer, its client, the end of a sleep, and the processes that block a lock. */
   wakeMicros: number | undefined
   reads = false
@@ -77,7 +82,8 @@ export class ServerProcess {
   }
 
   note({ process, endsStep, wakeMicros, failure }: ProcessReport): void {
-    if (process?.event === 'reads') this.reads = true
+    if (process?.event.startsWith('reads'))
+      [this.reads, this.hasAdvisoryLock] = [true, process.event === 'reads with lock']
     if (process?.event === 'sleeps') this.sleeps = true
     if (process?.event === 'blocks') this.blockers.push(process.id)
     if (endsStep) this.wakeMicros = wakeMicros

@@ -3,8 +3,7 @@ import { createServer, type Socket } from 'node:net'
 import { minOf } from '@quorate/primitives/long-lists'
 import { Random } from '@quorate/primitives/random'
 import type { StepInput } from '../../index.ts'
-import type { LockWait } from '../../messages/lockstep.ts'
-import type { SocketCall, SocketEvent } from '../../messages/sockets.ts'
+import type { LockState, SocketCall, SocketEvent } from '../../messages/sockets.ts'
 import type { AdapterLink } from '../lockstep/remote-node.ts'
 import type { StepReport } from '../lockstep/step-report.ts'
 import { eventSeparator } from '../native/socket-events.ts'
@@ -71,13 +70,12 @@ export class ServerProcesses {
     return [...this.#children.values()].some(({ session, reads }) => session && !reads)
   }
 
-  get lockWaits(): LockWait[] {
+  get lockStates(): LockState[] {
     const socketOf = (id: number) => this.#children.get(id)?.session?.socket ?? []
-    return [...this.#children.values()].flatMap(({ session, blockers }) =>
-      session && blockers.length > 0
-        ? { socket: session.socket, blockers: [...new Set(blockers)].flatMap(socketOf) }
-        : [],
-    )
+    return [...this.#children.values()].flatMap(({ session, hasAdvisoryLock, blockers: ids }) => {
+      const blockers = [...new Set(ids)].flatMap(socketOf)
+      return session ? { type: 'locks', socket: session.socket, hasAdvisoryLock, blockers } : []
+    })
   }
 
   sessionOf(socket: number): Session | undefined {

@@ -1,7 +1,7 @@
 import { type Micros, microsPerSecond } from '@quorate/protocol-api'
-import type { LockWait } from '../../messages/lockstep.ts'
 import {
   type KeepAlive,
+  type LockState,
   localhost,
   type SocketCall,
   type SocketErrorCode,
@@ -140,15 +140,6 @@ export class Connections {
     return this.#stalled.size > 0
   }
 
-  /** @internal Words that follow the name of a database's host. */
-  lockWaitWords(host: string, { socket, blockers }: LockWait): string {
-    const sessionWords = (one: number) => {
-      const client = this.#socketsOf(host).get(one)?.peer.host
-      return `session ${-one}${client === undefined ? '' : ` of ${client}`}`
-    }
-    return `makes session ${-socket} wait for ${blockers.map(sessionWords).join(' and ') || 'a lock'}`
-  }
-
   started(host: string): void {
     this.#killed.delete(host)
     this.#withoutPower.delete(host)
@@ -191,8 +182,19 @@ export class Connections {
     if (call.type === 'unread') end.hasUnread = call.hasData
     else if (call.type === 'window') end.outgoing.send({ type: 'window', bytes: call.bytes })
     else if (call.type === 'keep-alive') this.#keepAlive(end, call)
+    else if (call.type === 'locks') this.#noteLocks(end, call)
     else if (call.type === 'reset') this.#reset(end)
     else this.#end(end, call.type === 'close')
+  }
+
+  #noteLocks({ host, socket, words }: Endpoint, { hasAdvisoryLock, blockers }: LockState): void {
+    if (words.session) words.session.hasAdvisoryLock = hasAdvisoryLock
+    const holders = blockers.map((one) => {
+      const client = this.#socketsOf(host).get(one)?.peer.host
+      return `session ${-one}${client === undefined ? '' : ` of ${client}`}`
+    })
+    if (holders.length > 0)
+      this.#context.trace.mark(host, `makes session ${-socket} wait for ${holders.join(' and ')}`)
   }
 
   /** @returns the host that the data goes to, unless a fault has struck just before the write */

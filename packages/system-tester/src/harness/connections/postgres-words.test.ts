@@ -97,6 +97,13 @@ test('only the reply that commits a write is a crash point of the database', () 
   expect(exchange('COMMIT', 'COMMIT', 'I')).toEqual([undefined, undefined])
 })
 
+test('a commit is confirmed even if a setting returns to its old value first', () => {
+  const write = session()
+  write('client', query('DELETE FROM jobs'))
+  const reply = message('C', 'DELETE 1\0') + message('S', 'TimeZone\0UTC\0') + ready('I')
+  expect(write('server', reply).point).toBe('confirms DELETE jobs')
+})
+
 test('messages with any contents get short words', () => {
   const body = fc.uint8Array({ maxLength: 60 }).map((array) => String.fromCharCode(...array))
   const sent = fc.tuple(

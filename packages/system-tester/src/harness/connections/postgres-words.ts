@@ -57,6 +57,8 @@ const preparedTypes = '123tTn'
 
 /** Puts the statements and results of one session into words, and tells which of them are crash points. */
 export class PostgresWords implements ProtocolReader {
+  /** The server tells this, since a function may take such a lock too. */
+  hasAdvisoryLock = false
   readonly #client = new PostgresMessages('client')
   #server = new PostgresMessages('server')
   readonly #entries: { readonly [side in Side]: Entry[] } = { client: [], server: [] }
@@ -73,7 +75,8 @@ export class PostgresWords implements ProtocolReader {
   #columns: string[] = []
   #rows: string[] = []
   #isInTransaction = false
-  #hasAdvisoryLock = false
+  /** The type and the body of the latest result since the last ReadyForQuery. Other messages may follow it. */
+  #result: string | undefined
 
   /** Whether the client has opened the connection as one of PostgreSQL's does. */
   get hasBegun(): boolean {
@@ -82,7 +85,7 @@ export class PostgresWords implements ProtocolReader {
 
   /** Whether the session may hold a lock, which then ends with the session. */
   get mayHoldLock(): boolean {
-    return this.#isInTransaction || this.#hasAdvisoryLock
+    return this.#isInTransaction || this.hasAdvisoryLock
   }
 
   read(side: Side, bytes: string): boolean {
@@ -165,7 +168,6 @@ export class PostgresWords implements ProtocolReader {
   #run(message: PostgresMessage, statement: Statement & { values: readonly string[] }): void {
     const { label, effect, sql, values } = statement
     this.#parsed = undefined
-    this.#hasAdvisoryLock ||= /\bpg_(try_)?advisory_lock/i.test(sql)
     if (effect === 'write') this.#uncommitted ??= label
     const words = {
       setting: undefined,
@@ -183,6 +185,7 @@ export class PostgresWords implements ProtocolReader {
 
   #readReply(message: PostgresMessage): void {
     const { type, body } = message
+    if ('CsE'.includes(type)) this.#result = type + body
     if (type === 'T') this.#columns = columnsIn(body)
     else if (type === 'D' && this.#rows.length < maxRows) this.#rows.push(this.#rowText(body))
     else if (type === 'C' || type === 's')
@@ -203,11 +206,13 @@ export class PostgresWords implements ProtocolReader {
   /** ReadyForQuery says whether a transaction is open. */
   #endReply(message: PostgresMessage): void {
     const last = this.#entries.server.at(-1)
+    const result = this.#result
+    this.#result = undefined
     this.#isInTransaction = message.body !== 'I'
-    if (last?.effectEnd !== message.start) return this.#add('server', message, 'ready')
+    if (!last || !result) return this.#add('server', message, 'ready')
     last.end = message.end
     if (this.#isInTransaction) return
-    if (this.#uncommitted !== undefined && !/^(error|ROLLBACK)/.test(last.label))
+    if (this.#uncommitted !== undefined && !/^(E|CROLLBACK)/.test(result))
       last.output = { words: `confirms ${this.#uncommitted}`, confirmsCommit: true }
     this.#uncommitted = undefined
   }

@@ -9,9 +9,11 @@ static const int64_t MONOTONIC_OFFSET_MICROS = (int64_t)1000000 * MICROS_PER_SEC
 // A longer timeout stands for none.
 static const int64_t MAX_SECONDS = (int64_t)1 << 32;
 
+__attribute__((weak)) int64_t read_wall_clock(void) { return wall_micros; }
+
 static int64_t micros_of(clockid_t clock) {
   bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
-  return is_wall ? wall_micros : monotonic_micros + MONOTONIC_OFFSET_MICROS;
+  return is_wall ? read_wall_clock() : monotonic_micros + MONOTONIC_OFFSET_MICROS;
 }
 
 int64_t deadline_of(const struct timespec *time, clockid_t clock, bool is_absolute) {
@@ -26,12 +28,11 @@ int64_t deadline_after(int timeout_ms) {
 
 REPLACES int clock_gettime(clockid_t clock, struct timespec *time) {
   if (clock_reads_are_polls) charge_polling(1);
-  time->tv_sec = micros_of(clock) / MICROS_PER_SECOND;
-  time->tv_nsec = micros_of(clock) % MICROS_PER_SECOND * 1000;
+  int64_t micros = micros_of(clock);
+  time->tv_sec = micros / MICROS_PER_SECOND;
+  time->tv_nsec = micros % MICROS_PER_SECOND * 1000;
   return 0;
 }
-
-__attribute__((weak)) int64_t read_wall_clock(void) { return wall_micros; }
 
 REPLACES int gettimeofday(struct timeval *restrict time, void *restrict zone) {
   (void)zone;

@@ -85,7 +85,7 @@ size_t decode_base64(char *text);
 // clocks.c
 // Whether a thread that keeps reading the clock is put to sleep. Each kind of program defines this.
 extern const bool clock_reads_are_polls;
-// What `gettimeofday` returns. A kind of program may define its own version.
+// A kind of program may define its own version.
 int64_t read_wall_clock(void);
 int64_t deadline_after(int timeout_ms);
 int64_t deadline_of(const struct timespec *time, clockid_t clock, bool is_absolute);

@@ -4,6 +4,9 @@
 
 const bool clock_reads_are_polls = false;
 
+// A statement may read the clock for each of a million rows, and a clock that is ahead delays every timeout.
+enum { MAX_MICROS_AHEAD = 10000 };
+
 static struct {
   int64_t step_micros, reading_micros;
 } *latest;
@@ -12,7 +15,9 @@ __attribute__((constructor)) static void share_clock(void) { latest = allocate_s
 
 static int64_t micros_ahead(void) {
   bool was_set_back = wall_micros < latest->step_micros;
-  return was_set_back || latest->reading_micros < wall_micros ? 0 : latest->reading_micros + 1 - wall_micros;
+  if (was_set_back || latest->reading_micros < wall_micros) return 0;
+  int64_t micros = latest->reading_micros + 1 - wall_micros;
+  return micros < MAX_MICROS_AHEAD ? micros : MAX_MICROS_AHEAD;
 }
 
 int64_t read_wall_clock(void) {

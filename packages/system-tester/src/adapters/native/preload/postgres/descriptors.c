@@ -6,6 +6,7 @@
 
 REPLACES ssize_t recv(int fd, void *buffer, size_t length, int flags) {
   Socket *socket = socket_of(fd);
+  if (socket) begin_text();
   return socket ? socket_read(socket, buffer, length) : REAL(recv)(fd, buffer, length, flags);
 }
 

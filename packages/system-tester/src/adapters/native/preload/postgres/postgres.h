@@ -19,7 +19,14 @@ sigset_t block_signals(void);
 // clock.c. When a wait of this length ends, on the monotonic clock.
 int64_t deadline_in(int64_t micros);
 
+// waits.c
+void sleep_until(int64_t deadline_micros);
+
+// statements.c. The backend has read more of its client's input.
+void begin_text(void);
+
 // server-state.c
+bool holds_advisory_lock(void);
 void refuse_asynchronous_commit(void);
 // If this process waits for a lock, reports the processes that block it.
 void report_blockers(void);

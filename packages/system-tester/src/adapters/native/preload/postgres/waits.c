@@ -26,7 +26,7 @@ static void await_step(int64_t deadline_micros) {
 }
 
 // Unlike a process that waits for an event, a process that sleeps is in the middle of some work.
-static void sleep_until(int64_t deadline_micros) {
+void sleep_until(int64_t deadline_micros) {
   while (monotonic_micros < deadline_micros) {
     report_process("sleeps", process_id);
     await_step(deadline_micros);
@@ -50,7 +50,7 @@ REPLACES int setitimer(__itimer_which_t which, const struct itimerval *restrict 
 REPLACES int epoll_wait(int fd, struct epoll_event *events, int max_events, int timeout_ms) {
   int ready = sockets_poll(fd, events, max_events);
   if (ready > 0 || timeout_ms == 0) return ready;
-  if (sockets_await_input(fd)) report_process("reads", process_id);
+  if (sockets_await_input(fd)) report_process(holds_advisory_lock() ? "reads with lock" : "reads", process_id);
   report_blockers();
   int64_t deadline_micros = timeout_ms < 0 ? NEVER : deadline_in(timeout_ms * (int64_t)1000);
   await_step(deadline_micros);

@@ -1,5 +1,5 @@
 // PostgreSQL creates one small segment of System V shared memory, which would stay in the kernel after a kill. Only the
-// children that inherit the segment use it, so an anonymous mapping does the same job. initdb preloads only this file.
+// children that inherit the segment use it, so an anonymous mapping does the same job.
 #include <sys/mman.h>
 #include <sys/shm.h>
 
