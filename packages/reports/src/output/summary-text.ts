@@ -45,11 +45,14 @@ function partialText(summary: Summary, columns: number): string | undefined {
 
 const fits = (text: string) => text.split('\n').length <= maxSummaryLines
 
-/** Ever shorter forms of a summary. It first loses its last rows, then its ticks, and only then the other rows. */
+/** Ever shorter forms of a summary. It first loses its last rows, then its ticks, and only then the other rows, but never its warning. */
 function withoutParts(summary: Summary): Summary[] {
   const { groups, rows, notes } = summary
   const cut = { ...summary, notes: [...notes, 'Only --details has room for the whole result.'] }
-  const shorter = rows.map((_, i) => ({ ...cut, rows: rows.slice(0, -i - 1) }))
+  const shorter = rows.map((_, i) => ({
+    ...cut,
+    rows: rows.filter(([label], at) => at < rows.length - i - 1 || label === 'Warning'),
+  }))
   const isTicked = ({ items }: SummaryGroup) => items.every(({ status }) => status === 'held')
   return [
     ...shorter.slice(0, Math.floor(rows.length / 2)),

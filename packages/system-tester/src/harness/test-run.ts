@@ -262,11 +262,8 @@ export class TestRun {
       killAlwaysResets: plan.killAlwaysResets === true,
       warn: (node, words) => this.warn(node, words),
       sessionLost: (session) => this.holders?.sessionLocks.sessionLost(session),
-      triedUnusedPort: (host, port) =>
-        this.incidents.add(this.nodes.get(host) as NodeUnderTest, {
-          kind: 'port',
-          name: `${port}`,
-        }),
+      missed: (host, resource) =>
+        this.incidents.add(this.nodes.get(host) as NodeUnderTest, resource),
       deliver: (message) => {
         if (message.body.type === 'data') {
           this.#countMessage('servers')

@@ -8,8 +8,10 @@ export interface MissingResource {
    * - `host`: a name or an address outside the system.
    * - `file`: it is in the user's project, but not in the host's working directory.
    * - `module`: the user's own code could not load it.
+   * - `table`: PostgreSQL has not found it.
+   * - `TLS`: PostgreSQL has refused it, and the client has given up.
    */
-  readonly kind: 'port' | 'host' | 'file' | 'module'
+  readonly kind: 'port' | 'host' | 'file' | 'module' | 'table' | 'TLS'
   readonly name: string
   /** Words that follow the host's name. Those for a port depend on the whole run: see `Connections`. */
   readonly words?: string

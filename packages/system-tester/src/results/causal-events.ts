@@ -14,6 +14,7 @@ import { type HolderEvidence, holderEvidenceOf } from './holder-evidence.ts'
 import { logWords } from './log-words.ts'
 import { isControl, isHandshake, isInsideService } from './routine-events.ts'
 import { type Silence, silencesIn } from './silent-hosts.ts'
+import { sqlSteps } from './sql-steps.ts'
 
 /** The events of a test that explain its violation, by their numbers in the trace. */
 export interface CausalEvents {
@@ -49,8 +50,6 @@ const maxExchangesAfterFault = 2
 const maxExplainedCrashes = 2
 /** A shrunk run needs each of its faults, and seldom has more than this. */
 const maxPreferredFaults = 4
-/** This is room for two short transactions. */
-const maxPreferredStatements = 10
 
 /**
  * A program's state is not known, so its messages are followed instead: forwards from each request, and backwards from
@@ -103,8 +102,10 @@ export function causalEvents(
   const interrupted = interruptedWork(run, violation, [...ofEvidence, ...mentioning], causeOf, end)
   const silences = isSufficient || run.failure ? [] : silencesIn(run, end)
   const ofSilences = silences.flatMap(({ steps }) => steps)
+  const ofSql = sqlSteps(evidence, follow, events.slice(0, end + 1), fewFaults(events, end))
   const causes = new Set([
     ...ofEvidence,
+    ...ofSql,
     ...mentioning.flatMap((event) => around(event, end, events, causeOf)),
     ...interrupted,
     ...ofSilences,
@@ -115,26 +116,8 @@ export function causalEvents(
   ])
   const witnesses = new Set([...replies, ...blamed])
   const faults = [...faultsBetween(mentioning, events), ...fewFaults(events, end)]
-  const ofSql = sqlSteps(evidence, follow, events)
   const preferred = new Set([...ofSql, ...mentioning, ...interrupted, ...faults, ...ofSilences])
   return { witnesses, ofEvidence, preferred, silences, causes, failure: blamed[0], end }
-}
-
-/** The first statements of some operations, and their results. They show how transactions have interleaved. */
-function sqlSteps(
-  operations: readonly Operation[],
-  follow: (operation: Operation) => number[],
-  events: readonly TraceEvent[],
-): number[] {
-  const numbers = operations.filter(({ invocation }) => !invocation.isFinal).flatMap(follow)
-  const isStep = (number: number) => {
-    const kind = events[number]?.message?.sql?.kind
-    return kind === 'statement' || kind === 'result'
-  }
-  return [...new Set(numbers)]
-    .filter(isStep)
-    .sort((one, other) => one - other)
-    .slice(0, maxPreferredStatements)
 }
 
 /** The start of each fault, if there are only a few. A kill is drawn as the crashes that follow it. */

@@ -61,7 +61,10 @@ function hasExitedAlone(node: NodeUnderTest, lookups: readonly Lookup[]): boolea
  */
 function causesOfExit(run: TestRun, node: NodeUnderTest, lookups: readonly Lookup[]): Lookup[] {
   const error = run.incidents.fatalErrorOf(node)
-  if (error) return lookups.filter(({ name }) => error.missing.includes(name))
+  // The errors of PostgreSQL's clients do not say in data that TLS was refused.
+  const isNamed = ({ kind, name }: Lookup) =>
+    error?.missing.includes(name) || (kind === 'TLS' && !hasWorked(run))
+  if (error) return lookups.filter(isNamed)
   const recent = new Set(hasWorked(run) ? [] : run.incidents.beforeExitOf(node))
   return lookups.filter((one) => one.isAfterInput && recent.has(one))
 }

@@ -49,6 +49,9 @@ function filesOf(entry: unknown, folder: string): string[] {
   const names = readdirSync(path, { recursive: true, encoding: 'utf8' })
     .filter((name) => /\.sql$/i.test(name) && !undoingFile.test(name))
     .sort((one, other) => one.localeCompare(other, 'en', { numeric: true }))
-  if (names.length === 0) throw new Error(`the folder '${entry}' has no file that ends in .sql`)
+  if (names.length === 0)
+    throw new Error(
+      `the folder '${entry}' has no file that ends in .sql: for migrations in JavaScript, give a function that runs them`,
+    )
   return names.map((name) => join(path, name))
 }

@@ -23,8 +23,8 @@ async function resultOf(files: Files, options: Partial<TestOptions> = {}) {
 }
 
 /** The message of the error that gives exit code 2. */
-async function usageErrorOf(members: string, files: Files = {}): Promise<string> {
-  const system = projectWith({ 'system.mjs': systemRunning('', members), ...files })
+async function usageErrorOf(members: string, files: Files = {}, code = ''): Promise<string> {
+  const system = projectWith({ 'system.mjs': systemRunning(code, members), ...files })
   const error = await testProgram({ system, runs: 1, timeLimit: 1 }).catch((thrown) => thrown)
   expect(error).toBeInstanceOf(UsageError)
   return error.message
@@ -54,6 +54,7 @@ test.each([
   ["config: { synchronous_commit: 'off' }", 'sets synchronous_commit to off, but the test does'],
   ["config: { WAL_LEVEL: 'logical' }", 'replication is not supported'],
   ["config: { data_directory: '/' }", "Quorate chooses the server's ports, files"],
+  ["config: { ssl: 'on', jit: 'off', port: 1 }", 'is not supported; and port to 1, but'],
   ["config: { 'a b': 1 }", 'is not the name of a parameter'],
 ])('a role with %s is a usage error', async (members, words) => {
   expect(await usageErrorOf(members, { 'docs/README': '' })).toContain(words)
@@ -91,9 +92,58 @@ describe.runIf(postgresFound)(`the service postgres${unlessPostgres}`, () => {
     ["async schema() { await (await connect()).query('DROP TABLE none') }", 'does not exist'],
     ['schema: () => new Promise(() => setInterval(() => {}, 60_000))', 'never returned'],
     ['schema: () => new Promise(() => {})', 'never returned'],
+    [
+      "schema: async () => (await import('node:fs')).readFileSync('grant.sql')",
+      "add it to the role's files",
+    ],
+    ["schema: './grant.sql'", 'role "app" does not exist. If that is a user, create it'],
     ["schema: async () => (await import('node:child_process')).execSync('true')", 'process'],
   ])('says what has gone wrong in %s', { tags: 'long' }, async (members, words) => {
-    expect(await usageErrorOf(members)).toMatch(new RegExp(`^The schema of db .*${words}`))
+    const files = { 'grant.sql': 'GRANT ALL ON SCHEMA public TO app' }
+    expect(await usageErrorOf(members, files)).toMatch(new RegExp(`^The schema of db .*${words}`))
+  })
+
+  test.each([
+    ["await connect('postgres://app@n0/shop?sslmode=require')", 'remove sslmode from its URL'],
+    [
+      "await (await connect()).query('TABLE seats')",
+      'relation "seats" does not exist in the database shop. Check',
+    ],
+  ])('a client that only runs %s is a usage error', { tags: 'long' }, async (code, words) => {
+    expect(await usageErrorOf('', {}, code)).toContain(words)
+  })
+
+  test('the diagram of a wrong final state has the statements around its fault', {
+    tags: 'long',
+  }, async () => {
+    const system = projectWith({
+      'system.mjs': `
+        import pg from 'pg'
+        export default {
+          roles: { db: { service: 'postgres', config: { shared_preload_libraries: 'pg_stat_statements' }, schema: './schema.sql' } },
+          clients: 1,
+          settleMs: 0,
+          client() {
+            const pool = new pg.Pool({ user: 'app' }).on('connect', (db) => db.on('error', () => {}))
+            const add = (amount) => pool.query('UPDATE account SET total = total + $1', [amount])
+            return {
+              move: () => add(-7).then(() => add(7)).then(() => 'moved'),
+              total: async () => (await pool.query('TABLE account')).rows[0].total,
+            }
+          },
+          requests: () => () => ({ type: 'move' }),
+          finalRequests: [{ type: 'total' }],
+          properties: {
+            conserved: (all) => all.at(-1).reply ? { message: 'wrong', operations: all.slice(-1) } : undefined,
+          },
+        }`,
+      'schema.sql': 'CREATE TABLE account AS SELECT 0 total',
+    })
+    const fault = ['reset:it@0s,before-db-confirms-update-account']
+    const { explanation } = await testProgram({ system, fault, timeLimit: 10, shrink: false })
+    expect(JSON.stringify(explanation)).toContain(
+      'session 1, UPDATE account SET total = total + -7',
+    )
   })
 
   test('loads migrations in order, and a dump as people save it, with the same data each time', async () => {

@@ -1,6 +1,7 @@
-import { microsPerSecond } from '@quorate/protocol-api'
+import { addAll, microsPerSecond } from '@quorate/protocol-api'
 import { defaultWallStartMicros } from '../../harness/system-test-plan.ts'
 import type { LockstepNode } from '../../index.ts'
+import type { Incident } from '../../messages/incidents.ts'
 import { localhost, type SocketCall, type SocketEvent } from '../../messages/sockets.ts'
 
 /** What a schema creates is a little older than anything in a run. */
@@ -23,6 +24,7 @@ export class SchemaNetwork {
   nowMicros = 0
   /** The client's lines that are no calls on a socket. */
   readonly replies: string[] = []
+  readonly incidents: Incident[] = []
   /** Whether the client has exited with code 0. */
   hasClientExited = false
   /** Whether the server waits within a statement. */
@@ -76,6 +78,7 @@ export class SchemaNetwork {
         line: message && JSON.stringify(message),
       })
       this.#signal.throwIfAborted()
+      addAll(this.incidents, output.incidents ?? [])
       this.#wakeMicros.set(node, output.wakeMicros ?? Infinity)
       for (const line of output.stdout.split('\n')) this.#route(node, line)
       const side = node === this.#server ? 'server' : 'client'

@@ -16,10 +16,18 @@ import type { ServerDirectory } from './server-directory.ts'
 
 /** In the files of dbmate, goose, sql-migrate and node-pg-migrate, the statements after this line undo the migration. */
 const downSection = /^[ \t]*--[ \t]*(?:migrate:down|\+(?:goose|migrate) down|down migration)\b/im
+/** By SQLSTATE. The service's own user and database are created only when the service connects. */
+const advice: { readonly [state: string]: string } = {
+  '3D000':
+    '. A file runs in template1 and applies to every database, so use current_database() for the name',
+  '42704': '. If that is a user, create it in the file, or give pg_dump --no-owner --no-acl',
+}
 const psqlArguments = [
   '--no-psqlrc',
   '--quiet',
   '--set=ON_ERROR_STOP=1',
+  // An error then begins with its SQLSTATE.
+  '--set=VERBOSITY=verbose',
   '--host=/proc/self/fd/3',
   '--port=5432',
   '--username=postgres',
@@ -102,8 +110,9 @@ export async function runScript(
   }
   const [[code], stderr] = await ended
   if (code === 0) return undefined
-  const [, line, message] = /^psql:.*?(:\d+): (?:ERROR|FATAL|error): +(.*)/m.exec(stderr) ?? []
-  return `failed at ${name}${line ?? ''}: ${message ?? stderr.trim().split('\n')[0]}`
+  const [, line = '', state = '', message] =
+    /^psql:.*?(:\d+): (?:ERROR|FATAL|error): +(?:([\dA-Z]{5}): )?(.*)/m.exec(stderr) ?? []
+  return `failed at ${name}${line}: ${message ?? stderr.trim().split('\n')[0]}${advice[state] ?? ''}`
 }
 
 /** Joins the pieces of each request, since their sizes depend on the machine. The data of `COPY` is one request. */

@@ -26,7 +26,12 @@ export async function runSchemaFunction(
   const [reply] = network.replies
   if (reply === undefined) return network.hasClientExited ? undefined : 'never returned'
   const { body } = JSON.parse(reply) as { body: { type: string; text?: string } }
-  return body.type === 'error' ? `threw ${body.text}` : undefined
+  if (body.type !== 'error') return undefined
+  const error = network.incidents.findLast((one) => 'text' in one)
+  const missing = network.incidents.flatMap((one) =>
+    'name' in one && error?.missing.includes(one.name) ? `. It ${one.words}` : [],
+  )
+  return `threw ${body.text}${error?.location ? `, at ${error.location}` : ''}${missing[0] ?? ''}`
 }
 
 /**

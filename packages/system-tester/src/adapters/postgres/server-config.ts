@@ -45,29 +45,36 @@ const refusals: readonly (readonly [names: RegExp, allowed: RegExp | undefined, 
     /^(off|false|no|0|)$/,
     'replication is not supported',
   ],
+  [
+    /^shared_preload_libraries$/,
+    /^(pg_stat_statements|)$/,
+    'a library may need a background worker',
+  ],
   [/^ssl$/, /^(off|false|no|0)$/, 'TLS to the database is not supported'],
   [
-    /^(autovacuum|jit|max_worker_processes|shared_preload_libraries|logging_collector)$/,
+    /^(autovacuum|jit|max_worker_processes|logging_collector)$/,
     /^(off|false|no|0|)$/,
     'autovacuum, JIT and background workers are off in a test',
   ],
   [
     /^(port|listen_addresses|unix_socket_\w+|bonjour|data_directory|(config|hba|ident|external_pid)_file|log_(destination|hostname)|(dynamic_)?shared_memory_type|huge_pages|io_method|update_process_title)$/,
     undefined,
-    "Quorate chooses the server's ports, files, memory and processes",
+    "Quorate chooses the server's ports, files and kinds of shared memory",
   ],
 ]
 
 /** What is wrong with a host's `config`, in words that follow `the config of db`. */
 export function configProblem({ config }: PostgresHost): string | undefined {
-  for (const [name, value] of Object.entries(config)) {
-    if (!/^\w[\w.]*$/.test(name))
-      return `has ${JSON.stringify(name)}, which is not the name of a parameter`
+  const misnamed = Object.keys(config).find((name) => !/^\w[\w.]*$/.test(name))
+  if (misnamed !== undefined)
+    return `has ${JSON.stringify(misnamed)}, which is not the name of a parameter`
+  const problems = Object.entries(config).flatMap(([name, value]) => {
     const [, allowed, why] = refusalOf(name) ?? []
-    if (why !== undefined && !allowed?.test(String(value).toLowerCase()))
-      return `sets ${name} to ${value}, but ${why}`
-  }
-  return undefined
+    const isRefused = why !== undefined && !allowed?.test(String(value).toLowerCase())
+    return isRefused ? `${name} to ${value}, but ${why}` : []
+  })
+  if (problems.length === 0) return undefined
+  return `sets ${problems.join('; and ')}. Remove ${problems.length > 1 ? 'these parameters' : 'that parameter'}`
 }
 
 function refusalOf(name: string) {

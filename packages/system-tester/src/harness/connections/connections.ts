@@ -1,4 +1,5 @@
 import { type Micros, microsPerSecond } from '@quorate/protocol-api'
+import type { MissingResource } from '../../messages/incidents.ts'
 import {
   type KeepAlive,
   type LockState,
@@ -36,8 +37,8 @@ interface ConnectionsContext {
   warn(host: string, words: string): void
   /** A database's end of a session is closed, although its client has not ended the connection. */
   sessionLost?(session: string): void
-  /** A connection is refused, and no host has listened on its port yet. */
-  triedUnusedPort?(host: string, port: number): void
+  /** A host has asked for something that the system lacks, such as a port on which no host has listened yet. */
+  missed?(host: string, resource: MissingResource): void
 }
 
 /** One end of a connection. */
@@ -184,7 +185,11 @@ export class Connections {
     else if (call.type === 'keep-alive') this.#keepAlive(end, call)
     else if (call.type === 'locks') this.#noteLocks(end, call)
     else if (call.type === 'reset') this.#reset(end)
-    else this.#end(end, call.type === 'close')
+    else {
+      const tls = sideOf(end) === 'client' && !end.hasEnded && end.words.session?.missingTls
+      if (tls) this.#context.missed?.(end.host, tls)
+      this.#end(end, call.type === 'close')
+    }
   }
 
   #noteLocks({ host, socket, words }: Endpoint, { hasAdvisoryLock, blockers }: LockState): void {
@@ -202,6 +207,8 @@ export class Connections {
     const { crashPoints } = this.#context
     const { host, words, peer } = end
     const position = words.wrote(sideOf(end), base64)
+    const table = words.session?.takeMissingTable()
+    if (table) this.#context.missed?.(peer.host, table)
     const isFollowed = crashPoints?.follows(host) || words.session !== undefined
     const output = isFollowed && words.outputOf(sideOf(end), position, base64)
     if (output && crashPoints && !(crashPoints.reach(host, output) && end.isOpen)) return undefined
@@ -286,7 +293,7 @@ export class Connections {
         const callers = this.#refused.get(content.port) ?? new Set<string>()
         this.#refused.set(content.port, callers.add(end.peer.host))
         if (!this.#listeners.has(content.port))
-          this.#context.triedUnusedPort?.(end.peer.host, content.port)
+          this.#context.missed?.(end.peer.host, { kind: 'port', name: `${content.port}` })
         return this.#reject(end, segment, 'ECONNREFUSED')
       }
       this.#open(end)

@@ -1,6 +1,7 @@
 // PostgreSQL's statements and their results. A string holds one byte in each character.
 
 import { pluralize } from '@quorate/primitives/quantity'
+import type { MissingResource } from '../../messages/incidents.ts'
 import {
   integerAt,
   type PostgresMessage,
@@ -48,6 +49,7 @@ interface Statement extends StatementName {
   readonly sql: string
 }
 
+const undefinedTable = '42P01'
 const maxRows = 3
 const maxValueLength = 32
 /** If a statement is too long to show, its parameters get this much of the room. */
@@ -64,6 +66,8 @@ export class PostgresWords implements ProtocolReader {
   readonly #entries: { readonly [side in Side]: Entry[] } = { client: [], server: [] }
   /** The server answers a request for encryption with a single byte. */
   #awaitsRefusal = false
+  #database: string | undefined
+  #missingTable: MissingResource | undefined
   /** Both are by name. */
   readonly #statements = new Map<string, Statement>()
   readonly #portals = new Map<string, Statement & { readonly values: readonly string[] }>()
@@ -86,6 +90,21 @@ export class PostgresWords implements ProtocolReader {
   /** Whether the session may hold a lock, which then ends with the session. */
   get mayHoldLock(): boolean {
     return this.#isInTransaction || this.hasAdvisoryLock
+  }
+
+  /** What the client has lacked if it closes the connection now. */
+  get missingTls(): MissingResource | undefined {
+    if (this.#database !== undefined || this.#entries.server.length === 0) return undefined
+    const words =
+      'needs TLS, which the service postgres does not offer: remove sslmode from its URL, or its option ssl'
+    return { kind: 'TLS', name: 'TLS', words }
+  }
+
+  /** The table that the server has not found in the bytes that were just read. */
+  takeMissingTable(): MissingResource | undefined {
+    const table = this.#missingTable
+    this.#missingTable = undefined
+    return table
   }
 
   read(side: Side, bytes: string): boolean {
@@ -143,9 +162,9 @@ export class PostgresWords implements ProtocolReader {
     const parameters = startupParametersOf(message)
     const isCancellation = !parameters && message.body.length > 4
     this.#awaitsRefusal = !parameters && !isCancellation
-    const database = parameters?.get('database') ?? parameters?.get('user')
+    this.#database = parameters?.get('database') ?? parameters?.get('user')
     const label = isCancellation ? 'cancel' : 'startup'
-    this.#add('client', message, label, database, {
+    this.#add('client', message, label, this.#database, {
       kind: isCancellation ? 'other' : 'preparation',
     })
   }
@@ -192,15 +211,22 @@ export class PostgresWords implements ProtocolReader {
       this.#add('server', message, resultLabel(body), this.#rows.join('; '), {
         kind: this.#rows.length > 0 || body.endsWith(' 0\0') ? 'result' : 'other',
       })
-    else if (type === 'E') {
-      const field = (code: string) => new RegExp(`(?:^|\0)${code}([^\0]*)`).exec(body)?.[1]
-      this.#add('server', message, `error ${field('C')}`, field('M'), { kind: 'result' })
-    } else if (type === 'A')
+    else if (type === 'E') this.#readError(message)
+    else if (type === 'A')
       this.#add('server', message, 'notification', body.slice(4).replaceAll('\0', ' '), {
         kind: 'notification',
       })
     else if (type === 'G') this.#add('server', message, 'ready for COPY data')
     else if (type === 'Z') this.#endReply(message)
+  }
+
+  #readError(message: PostgresMessage): void {
+    const field = (code: string) => new RegExp(`(?:^|\0)${code}([^\0]*)`).exec(message.body)?.[1]
+    const [code, text = ''] = [field('C'), field('M')]
+    this.#add('server', message, `error ${code}`, text, { kind: 'result' })
+    if (code !== undefinedTable) return
+    const words = `was told that ${lineOf(text)} in the database ${lineOf(this.#database ?? '')}. Check the role's schema: a function sets up only the database to which it connects, and reads only the role's files`
+    this.#missingTable = { kind: 'table', name: lineOf(text), words }
   }
 
   /** ReadyForQuery says whether a transaction is open. */
@@ -236,6 +262,7 @@ export class PostgresWords implements ProtocolReader {
     const entries = this.#entries[side]
     const words = { label: lineOf(label), detail: lineOf(detail) }
     entries.push({
+      standsAlone: true,
       ...words,
       kind: 'other',
       start: entries.at(-1)?.end ?? 0,

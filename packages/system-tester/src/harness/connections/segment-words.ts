@@ -2,6 +2,8 @@
 export interface SegmentWords {
   readonly label: string
   readonly detail: string
+  /** Whether the detail is clear without its label, also beside those of other messages. */
+  readonly standsAlone?: boolean
 }
 
 export type Side = 'client' | 'server'
@@ -65,7 +67,9 @@ export function joined(messages: readonly SegmentWords[]): SegmentWords | undefi
   if (messages.length > maxLabels) labels.push(`${messages.length - maxLabels} more`)
   const details = messages
     .filter(({ detail }) => detail !== '')
-    .map(({ label, detail }) => (messages.length > 1 ? `${label} ${detail}` : detail))
+    .map(({ label, detail, standsAlone }) =>
+      messages.length > 1 && !standsAlone ? `${label} ${detail}` : detail,
+    )
   return { label: textOf(labels.join(' + ')) ?? '', detail: textOf(details.join('; ')) ?? '' }
 }
 
