@@ -75,3 +75,14 @@ test('a summary that is a little too long loses its last row, and keeps its prop
   expect(text).toMatch(/Only --details has room.*✓ agreement.*row 10/)
   expect(text).not.toContain('row 12')
 })
+
+test('a summary that must lose rows keeps its warning', () => {
+  const phrases = Array<string[]>(12).fill(['word '.repeat(20)])
+  const summaryOf: SummaryOf = (maxItems) => {
+    const summary = summaryWith('it', [], [...phrases, ...phrases])(maxItems)
+    return { ...summary, rows: [...summary.rows, ['Warning', 'an uncaught exception']] }
+  }
+  const lines = linesOf(summaryOf, 80)
+  expect(lines.length).toBeLessThanOrEqual(16)
+  expect(lines.join('\n')).toMatch(/Only --details.*Warning: +an uncaught exception/s)
+})

@@ -102,7 +102,7 @@ export function causalEvents(
   const interrupted = interruptedWork(run, violation, [...ofEvidence, ...mentioning], causeOf, end)
   const silences = isSufficient || run.failure ? [] : silencesIn(run, end)
   const ofSilences = silences.flatMap(({ steps }) => steps)
-  const ofSql = sqlSteps(evidence, follow, events.slice(0, end + 1), fewFaults(events, end))
+  const ofSql = sqlSteps(run, evidence, follow, fewFaults(events, end)).filter((one) => one <= end)
   const causes = new Set([
     ...ofEvidence,
     ...ofSql,

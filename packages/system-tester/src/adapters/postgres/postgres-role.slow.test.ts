@@ -134,7 +134,7 @@ describe.runIf(postgresFound)(`the service postgres${unlessPostgres}`, () => {
           requests: () => () => ({ type: 'move' }),
           finalRequests: [{ type: 'total' }],
           properties: {
-            conserved: (all) => all.at(-1).reply ? { message: 'wrong', operations: all.slice(-1) } : undefined,
+            conserved: (all) => all.at(-1).reply ? { message: 'wrong', operations: all.filter(({ request }) => request.type === 'total').slice(0, 1) } : undefined,
           },
         }`,
       'schema.sql': 'CREATE TABLE account AS SELECT 0 total',
