@@ -53,7 +53,7 @@ describe.runIf(postgresFound)(`a search with PostgreSQL${unlessPostgres}`, () =>
 
   test('accepts an action after a lost session if the lock is declared unfenced', async () => {
     const variables = { VARIANT: 'advisory-lock', BUG: '1' }
-    const fault = ['pause:holder@1s,acting+5s', 'reset:holder@1s,acting']
+    const fault = ['pause:holder@1s,acting+5s', 'reset:holder@1s,acquired']
     expect((await search('locks', variables, { fault })).verdict).toBe('violated')
     expect((await search('locks', { ...variables, UNFENCED: '1' }, { fault })).verdict).toBe('held')
   })

@@ -19,7 +19,12 @@ export default defineSystem({
   settleMs: 0,
   clients: 2,
   client() {
-    const pool = new pg.Pool({ connectionString, keepAlive: true, max: 4 })
+    const pool = new pg.Pool({
+      connectionString,
+      keepAlive: true,
+      keepAliveInitialDelayMillis: 5_000,
+      max: 4,
+    })
     pool.on('error', () => {}).on('connect', (db) => db.on('error', () => {}))
     const add = () => pool.query(update).then((results) => results[4].rows[0].n)
     return {
