@@ -1,8 +1,8 @@
 /**
  * The processor time that the ready role `postgres` adds to a run. The first run of each seed of the example's shop, with
  * its fix, is recorded, and the database's steps are then repeated without the other hosts. The time is that of the
- * server's processes and of the adapter, with all restarts. The second row has runs that are ten times as long.
- * `--seeds` sets the number of seeds.
+ * server's processes and of the adapter, with all restarts. The second row has runs that are ten times as long,
+ * and a tenth of the seeds. `--seeds` sets the number of seeds.
  */
 
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -30,7 +30,7 @@ interface Life {
 }
 
 const { values } = parseArgs({ options: { seeds: { type: 'string' } } })
-const seeds = Number(values.seeds ?? sized(30, 1))
+const allSeeds = Number(values.seeds ?? sized(30, 1))
 const root = join(import.meta.dirname, '..')
 const folder = mkdtempSync(join(tmpdir(), 'quorate-bench-'))
 const hosts = mkdtempSync(join(folder, 'hosts-'))
@@ -80,9 +80,9 @@ const system = await loadSystem(file)
 const adapter = await systemProgramOf(system, hosts, new AbortController().signal)
 if ('unsupported' in adapter) throw new Error(adapter.unsupported)
 try {
-  for (const [label, options] of [
-    ['the default search', {}],
-    ['runs of 200 s', { for: '200s' }],
+  for (const [label, options, seeds] of [
+    ['the default search', {}, allSeeds],
+    ['runs of 200 s', { for: '200s' }, Math.ceil(allSeeds / 10)],
   ] as const) {
     const planOf = await plansOf({ system: file, ...options }, system)
     const runs: Life[][] = []
