@@ -35,7 +35,7 @@ describe.runIf(postgresFound)(`the guide to PostgreSQL${unlessPostgres}`, () => 
 
   test('the fixed shop may lose the reply to a commit, and a pass names the limits', async () => {
     const fault = 'reset:it@1s,before-db-confirms-update-seats'
-    const { stdout } = await shop({ isFixed: true })(...['--fault', fault, '--for', '3s'])
+    const { stdout } = await shop({ isFixed: true })('--fault', fault, '--for', '3s')
     expect(stdout.replace(/\s+/g, ' ')).toMatch(
       /^✓ held.*db: resets.*races within one SQL statement.*after 30 s \(PostgreSQL's default: two hours\)/,
     )
