@@ -8,7 +8,7 @@ import { quorateIn, shrinkToEnd } from '../testing/command.ts'
 import { blocksOf, textOf } from '../testing/page-shell.ts'
 
 const root = join(import.meta.dirname, '../../../..')
-const page = textOf('docs/test/postgres.md')
+const page = textOf('docs/test/database.md')
 const [, testCommand = ''] = blocksOf('sh', page).map((block) => block.trim())
 const [report = ''] = blocksOf('text', page)
 const [sale = '', role = '', bug = '', fix = ''] = blocksOf('ts', page).map((block) => block.trim())
