@@ -118,7 +118,8 @@ describe.runIf(hasRedis)(`Redis in virtual time${unlessRedis}`, () => {
   test('probes idle clients, and drops those that end or reset their connections', async () => {
     const server = await ScriptedServer.start({ config: { 'tcp-keepalive': 7 } })
     for (const socket of [-1, -2, -3]) await server.call('PING', socket)
-    expect(server.calls).toContainEqual({ type: 'keep-alive', socket: -1, idleMicros: 7e6 })
+    const options = { idleMicros: 7e6, intervalMicros: 2e6, probes: 3, userTimeoutMicros: 0 }
+    expect(server.calls).toContainEqual({ type: 'keep-alive', socket: -1, ...options })
     await server.deliver({ type: 'data', socket: -2, writes: [btoa('PING\r\n')] }, true)
     await server.deliver({ type: 'end', socket: -2 })
     expect(server.take(-2)).toBe('+PONG\r\n')
