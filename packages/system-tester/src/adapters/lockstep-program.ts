@@ -28,7 +28,7 @@ function defaultStepTimeoutMs(): number {
 
 /**
  * Prepares the hosts of a system, which run only in virtual time.
- * @param templates those of another thread of the same search
+ * @param templates the directory in which the main thread has made the templates of the databases
  */
 export async function systemProgramOf(
   system: LoadedSystem,

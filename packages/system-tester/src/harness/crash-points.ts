@@ -52,7 +52,7 @@ interface PointsContext {
 const maxPoints = 200
 const maxStartSteps = 2_000
 
-/** Notes the crash points of a system's own roles, and the commits that its databases confirm, as the hosts pass them, and fires their triggers. */
+/** Notes the crash points that the hosts pass, and fires their triggers. A ready role has none, except for a database's commits. */
 export class CrashPoints {
   readonly startSteps: StartStep[] = []
   readonly #context: PointsContext

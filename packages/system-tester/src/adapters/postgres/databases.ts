@@ -9,7 +9,7 @@ export const beforeSchema = `DROP DATABASE postgres;
 
 export const afterSchema = `CREATE DATABASE ${spare} STRATEGY FILE_COPY`
 
-/** The statements that create a user and a database. Those that fail have nothing to do, since the name exists. */
+/** The statements that create a user and a database. Some of them fail if a name exists already, which does no harm. */
 export function creationOf(user: string, database: string): string[] {
   const name = `E'${database.replace(/['\\]/g, '\\$&')}'`
   const areNamed = `template.datname = 'template1' AND copy.datname = ${name}`

@@ -1,4 +1,5 @@
 import { addAll, microsPerSecond } from '@quorate/protocol-api'
+import type { Side } from '../../harness/connections/segment-words.ts'
 import { defaultWallStartMicros } from '../../harness/system-test-plan.ts'
 import type { LockstepNode } from '../../index.ts'
 import type { Incident } from '../../messages/incidents.ts'
@@ -17,12 +18,10 @@ export class HostEnded extends Error {
   }
 }
 
-type Side = 'client' | 'server'
-
 /** The server of a role, and the one client that sets up its schema. Their network has no delays and no faults. */
 export class SchemaNetwork {
   nowMicros = 0
-  /** The client's lines that are no calls on a socket. */
+  /** The client's replies to `init`. */
   readonly replies: string[] = []
   readonly incidents: Incident[] = []
   /** Whether the client has exited with code 0. */
@@ -35,7 +34,7 @@ export class SchemaNetwork {
   #client: LockstepNode | undefined
   readonly #steps: { readonly node: LockstepNode | undefined; readonly message?: object }[] = []
   readonly #wakeMicros = new Map<LockstepNode, number>()
-  /** How much the server's numbers of the current client's sockets differ from that client's own. */
+  /** Each client numbers its sockets from 1, so the server's numbers for the current client continue after this one. */
   #firstSocket = 0
   #lastSocket = 0
 
@@ -97,10 +96,12 @@ export class SchemaNetwork {
 
   /** @returns false if no timer is set */
   skipToNextTimer(): boolean {
-    const [first] = [...this.#wakeMicros].sort(([, one], [, other]) => Math.sign(one - other) || 0)
-    if (!first || first[1] === Infinity) return false
-    this.nowMicros = Math.max(this.nowMicros + 1, Math.ceil(first[1]))
-    this.#steps.push({ node: first[0] })
+    const timers = [...this.#wakeMicros].filter(([, micros]) => micros !== Infinity)
+    const [first] = timers.sort(([, one], [, other]) => one - other)
+    if (!first) return false
+    const [node, micros] = first
+    this.nowMicros = Math.max(this.nowMicros + 1, Math.ceil(micros))
+    this.#steps.push({ node })
     return true
   }
 

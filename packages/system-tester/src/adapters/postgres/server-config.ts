@@ -4,7 +4,7 @@ import { defaultKeepAlives, userTimeoutMsOf } from '../../system-files/postgres-
 /** A role's `config` may change these. */
 const defaults = {
   ...defaultKeepAlives,
-  // Each process would take time to map more.
+  // A larger cache only makes each start slower.
   shared_buffers: '32MB',
   // The timers of these two processes would only cost steps.
   bgwriter_delay: '10s',
@@ -12,12 +12,12 @@ const defaults = {
   log_checkpoints: 'off',
 }
 
-/** The test needs these values, which a role's `config` may only repeat. */
+/** The test needs these values, so they override a role's `config`. */
 const fixed = {
   // The library ignores this address, and opens no real socket.
   listen_addresses: '127.0.0.1',
   unix_socket_directories: '',
-  // A killed server has lost nothing that it has written, and its commits are all that a power loss must keep.
+  // A crash only kills the processes, so their writes survive without a sync.
   fsync: 'off',
   // The kernel would keep any other kind of shared memory after a kill.
   shared_memory_type: 'mmap',

@@ -18,12 +18,12 @@ import {
   type Span,
   textOf,
 } from './segment-words.ts'
-import type { HostOutput } from './sent-words.ts'
+import { type HostOutput, outputOfWrite } from './sent-words.ts'
 import { type StatementName, statementNameOf } from './sql-words.ts'
 
 /**
- * What a segment of a session has, from the most telling to the least. A `result` has rows or an error, or says that no row matched. A `preparation`
- * only opens the session, or prepares a statement or a transaction.
+ * The kinds of segment. A segment with several messages has the first kind that applies. A `result` has rows or an
+ * error, or says that no row matched. A `preparation` only opens the session, or prepares a statement or a transaction.
  */
 const sqlKinds = ['statement', 'result', 'notification', 'other', 'preparation'] as const
 type SqlKind = (typeof sqlKinds)[number]
@@ -39,7 +39,7 @@ export interface SqlSegment {
 /** Some messages that belong together, such as the Parse, Bind, Execute and Sync of one statement. */
 interface Entry extends SegmentWords, Span {
   end: number
-  /** Where the message ends that has the effect. */
+  /** The end of its main message, such as the Execute, without a Sync that follows. */
   readonly effectEnd: number
   readonly kind: SqlKind
   output?: HostOutput | undefined
@@ -59,7 +59,7 @@ const preparedTypes = '123tTn'
 
 /** Puts the statements and results of one session into words, and tells which of them are crash points. */
 export class PostgresWords implements ProtocolReader {
-  /** The server tells this, since a function may take such a lock too. */
+  /** The server reports this. The client's SQL would not show a lock that a function takes. */
   hasAdvisoryLock = false
   readonly #client = new PostgresMessages('client')
   #server = new PostgresMessages('server')
@@ -92,7 +92,7 @@ export class PostgresWords implements ProtocolReader {
     return this.#isInTransaction || this.hasAdvisoryLock
   }
 
-  /** What the client has lacked if it closes the connection now. */
+  /** Present if the server has refused TLS, and the client has not gone on without it. */
   get missingTls(): MissingResource | undefined {
     if (this.#database !== undefined || this.#entries.server.length === 0) return undefined
     const words =
@@ -124,12 +124,11 @@ export class PostgresWords implements ProtocolReader {
     return overlapping(this.#entries[side], span)
   }
 
-  /** No crash comes between the statements of one write, so they are named by the first that changes anything. */
   outputIn(side: Side, span: Span): HostOutput | undefined {
     const outputs = overlapping(this.#entries[side], span).flatMap(({ output, effectEnd, end }) =>
       output && (side === 'client' ? effectEnd : end) > span.start ? output : [],
     )
-    return outputs.find(({ isRead }) => !isRead) ?? outputs[0]
+    return outputOfWrite(outputs)
   }
 
   /** A statement counts only in the span that completes it. */
@@ -274,7 +273,7 @@ export class PostgresWords implements ProtocolReader {
   }
 }
 
-/** The command tag, such as `UPDATE 1`. That of a query would read like another query. A suspended portal has none. */
+/** The command tag, such as `UPDATE 1`. The tag `SELECT 1` would read like a query, so it becomes `1 row`. */
 function resultLabel(body: string): string {
   const [, count] = /^SELECT (\d+)/.exec(body) ?? []
   return count === undefined ? body.slice(0, -1) || 'rows' : pluralize(Number(count), 'row')

@@ -37,10 +37,14 @@ export function withoutIds(name: string): string {
     .join('')
 }
 
-/** No crash comes between the Redis commands of one write, so they are named by the first that changes anything. */
-export function batchOutput(commands: readonly (readonly string[])[]): HostOutput | undefined {
-  const outputs = commands.flatMap((command) => redisOutput(command) ?? [])
+/** No crash comes between the commands of one write, so the write is named by the first that changes anything. */
+export function outputOfWrite(outputs: readonly HostOutput[]): HostOutput | undefined {
   return outputs.find(({ isRead }) => !isRead) ?? outputs[0]
+}
+
+/** The output of the Redis commands in one write. */
+export function batchOutput(commands: readonly (readonly string[])[]): HostOutput | undefined {
+  return outputOfWrite(commands.flatMap((command) => redisOutput(command) ?? []))
 }
 
 /** @returns undefined for a command that only sets up the connection */

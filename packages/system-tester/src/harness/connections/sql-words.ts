@@ -1,5 +1,5 @@
-// Names an SQL statement by its verb and its table. The names only label diagrams and crash points, so a rare kind of
-// statement may get a poor name, but no wrong verdict.
+// Names an SQL statement by its verb and its table, for diagrams and crash points. A statement that is not recognized
+// counts as a write.
 
 import { withoutIds } from './sent-words.ts'
 
@@ -59,10 +59,10 @@ function nameOfOne(code: string): StatementName {
   const verb = (/\w+/.exec(code)?.[0] ?? '').toUpperCase()
   const effect = effects[verb]
   if (effect) return { label: verb, effect }
-  const [, first, table] =
-    (/^(CREATE|ALTER|DROP)$/.test(verb) ? definition : change).exec(code) ?? []
+  const isDefinition = /^(CREATE|ALTER|DROP)$/.test(verb)
+  const [, first, table] = (isDefinition ? definition : change).exec(code) ?? []
   if (first !== undefined && table !== undefined) {
-    const words = /^(CREATE|ALTER|DROP)$/.test(verb) ? `${verb} ${first}` : first
+    const words = isDefinition ? `${verb} ${first}` : first
     return { label: `${words.toUpperCase()} ${withoutIds(table)}`, effect: 'write' }
   }
   if (!/^(SELECT|WITH|VALUES|TABLE)$/.test(verb)) return { label: verb, effect: 'write' }
